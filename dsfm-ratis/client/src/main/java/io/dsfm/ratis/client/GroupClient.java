@@ -58,7 +58,8 @@ public interface GroupClient extends AutoCloseable {
      * ways as a request.
      *
      * <p>The group remembers the 65,536 lowest expired ids. If it may have forgotten a fixed id, the result is
-     * {@link #UNKNOWN_NUMBER}. The client then works as usual, and numbers its requests from 1.
+     * {@link #UNKNOWN_NUMBER}. The client then works as usual, and numbers its requests from 1. Choose an id below 2^44:
+     * the group may take a higher one for random, and report 0 after its expiry.
      */
     CompletableFuture<Long> ready();
 

@@ -3,11 +3,9 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.key.KeyUsage;
-import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.KeyFormat;
 import io.dsfm.ratis.core.base.log.KeyLimits;
-import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.race.ReleasePolicy;
 import io.dsfm.ratis.network.gateway.RefusedException;
@@ -102,7 +100,7 @@ final class RequestParts {
                 || execution.release().problem() != null);
         inputPath.inlineCheckpointsWhile(features::supportsInlineCheckpoints);
         inputPath.recordDowntime(
-                () -> features.supportsDowntime(Eras.differ(view.progress().term(), log.term())),
+                features::supportsDowntime,
                 () -> group.leadership().acceptsRequests()
                         && group.peers().heapNotices.shortage() == null
                         && !storage.disk().isBlocked());
@@ -167,8 +165,8 @@ final class RequestParts {
     void expireReplies() {
         Duration age =
                 config.sessions().timeout().plus(config.sessions().idempotency().retention());
-        Input noOp = new Input.KeepAlive(0, 0, Owner.NONE);
-        inputPath.offer(features.supportsReplyExpiry() ? new Input.ExpireReplies(age.toNanos()) : noOp, null);
+        Input input = features.supportsReplyExpiry() ? new Input.ExpireReplies(age.toNanos()) : Input.KeepAlive.NO_OP;
+        inputPath.offer(input, null);
         inputPath.signal();
     }
 

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import static io.dsfm.ratis.node.LedgerMachine.input;
+import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.ClientOptions;
@@ -9,6 +10,7 @@ import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig.SessionLimits;
+import io.dsfm.ratis.node.instance.Progress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SessionExpiryTest {
 
     private static final SubmitOptions KEY = SubmitOptions.DEFAULT.withIdempotencyKey("order 1");
+    private static final long RANDOM_ID = 0x1d3f_59a2_7c41_e08bL;
 
     @TempDir
     private Path directory;
@@ -51,6 +54,22 @@ final class SessionExpiryTest {
     }
 
     @Test
+    void aClientSurvivesAnOutageOfANewGroupWhoseThirdMemberHasNeverStarted() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")) {
+            group.startAllOf("n1", "n2");
+            try (GroupClient client = group.client(RANDOM_ID)) {
+                client.submit(input("one")).join();
+
+                List.of("n1", "n2").forEach(group::stop);
+                group.advanceClocks(Duration.ofHours(2));
+                group.startAllOf("n1", "n2");
+
+                assertThat(client.submit(input("two")).join().sequence()).isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
     void aClientThatHasGoneExpiresAndItsSuccessorLearnsItsLastNumber() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain")
                 .with(new SessionLimits(Duration.ofSeconds(2), 1, 100, 1 << 20))
@@ -70,6 +89,44 @@ final class SessionExpiryTest {
                 assertThat(successor.submit(input("three")).join().sequence()).isEqualTo(3);
             }
         }
+    }
+
+    @Test
+    void restartsAndRandomIdsLeaveTheWayBackToAnEarlierVersion() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain").start()) {
+            try (GroupClient client = group.client(RANDOM_ID)) {
+                client.submit(input("one"), KEY).join();
+            }
+
+            for (int i = 1; i <= 2; i++) {
+                group.stop("n1");
+                group.advanceClocks(Duration.ofHours(2));
+                group.start("n1");
+                try (GroupClient client = group.client(RANDOM_ID + i)) {
+                    client.submit(input("more")).join();
+                }
+            }
+
+            assertThat(progress(group).hasDowntime()).isFalse();
+        }
+    }
+
+    @Test
+    void aQuietLeaderExpiresAnAbandonedSessionBeforeARestartCouldTakeItForALiveOne() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain")
+                .with(new SessionLimits(Duration.ofSeconds(2), 100, 100, 1 << 20))
+                .start()) {
+            group.awaitLeader();
+            try (RawConnection abandoned = new RawConnection(group.config("n1").self().clientAddress())) {
+                abandoned.open(RANDOM_ID);
+            }
+
+            eventually("the session expires", () -> progress(group).sessions() == 0);
+        }
+    }
+
+    private static Progress progress(TestGroup group) {
+        return group.node("n1").parts().execution().mostAdvanced().progress();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.instance;
 import io.dsfm.ratis.core.base.key.KeyUsage;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.core.base.replica.IdleSessions;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.core.base.replica.StatePoint;
@@ -28,7 +29,7 @@ import io.dsfm.ratis.core.base.replica.StatePoint;
  * @param oldestReplyNanos see {@link Replica#oldestReplyNanos}
  * @param version the application's specification version
  * @param hasDowntime whether the log has recorded downtime
- * @param nearExpiryNanos see {@link Replica#nearExpiryNanos}
+ * @param idleSessions the sessions that are next to expire
  */
 public record Progress(
         long index,
@@ -49,7 +50,7 @@ public record Progress(
         long oldestReplyNanos,
         int version,
         boolean hasDowntime,
-        long nearExpiryNanos) {
+        IdleSessions idleSessions) {
 
     static Progress of(Replica replica) {
         return new Progress(
@@ -71,7 +72,7 @@ public record Progress(
                 replica.oldestReplyNanos(),
                 replica.version(),
                 replica.hasDowntime(),
-                replica.nearExpiryNanos());
+                replica.idleSessions());
     }
 
     /**
@@ -99,7 +100,7 @@ public record Progress(
                 Long.MAX_VALUE,
                 version,
                 false,
-                Long.MAX_VALUE);
+                IdleSessions.NONE);
     }
 
     public StatePoint point() {

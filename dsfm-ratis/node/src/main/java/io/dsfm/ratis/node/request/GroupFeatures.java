@@ -95,13 +95,13 @@ public final class GroupFeatures {
         if (mayImplyCallers) {
             return true;
         }
-        if (loggedLimits.isSupported() || others.get().stream().noneMatch(this::wasSeenWithoutImpliedCallers)) {
+        if (loggedLimits.isSupported() || others.get().stream().noneMatch(this::wasSeenWithEarlierVersion)) {
             mayImplyCallers = true;
         }
         return mayImplyCallers;
     }
 
-    private boolean wasSeenWithoutImpliedCallers(String node) {
+    private boolean wasSeenWithEarlierVersion(String node) {
         boolean wasSeen = network.featureLevel(node).isPresent() || jarsAndCallers.supports(node);
         return wasSeen && !loggedLimits.supports(node);
     }
@@ -165,17 +165,9 @@ public final class GroupFeatures {
         used.calls().set(true);
     }
 
-    /**
-     * Whether downtime may be written.
-     *
-     * @param isJustRestored the first entry after a restore ends an outage, and cannot wait for a member that has yet to start
-     */
-    public boolean supportsDowntime(boolean isJustRestored) {
-        return loggedLimits.isSupported() || (isJustRestored && others.get().stream().noneMatch(this::lacksDowntime));
-    }
-
-    private boolean lacksDowntime(String node) {
-        return network.featureLevel(node).isPresent() && !loggedLimits.supports(node);
+    /** Whether downtime may be written. The entry that ends an outage cannot wait for a member that has never started. */
+    public boolean supportsDowntime() {
+        return loggedLimits.isSupported() || others.get().stream().noneMatch(this::wasSeenWithEarlierVersion);
     }
 
     public boolean supportsLoggedLimits() {

@@ -14,8 +14,11 @@ final class State implements Serializable {
 
     static final long NO_SEQUENCE = 0;
 
-    /** The same in every process that uses this journal, so that each one fences its predecessor. */
-    final long clientId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+    /**
+     * The same in every process that uses this journal, so that each one fences its predecessor. It is small, so that the group
+     * keeps its owner when it expires.
+     */
+    final long clientId = new SecureRandom().nextLong(1, 1L << 44);
 
     final Ids ids = new Ids(Instant.now().getEpochSecond());
     /** By caller. */

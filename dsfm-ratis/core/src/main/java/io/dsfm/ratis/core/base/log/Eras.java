@@ -18,12 +18,7 @@ public final class Eras {
     /** Whether history may have been lost just before this entry. A choice counts, since ids and calls may be in revoked results. */
     public static boolean beginsWith(InputBatch batch, long previousTerm) {
         Input.Decision decision = InputBatchCodec.decision(batch.bytes());
-        return differ(previousTerm, batch.term()) || (decision != null && decision.kind() == DecisionKind.CHOOSE);
-    }
-
-    /** Whether a restore or a forced recovery lies between two terms. */
-    public static boolean differ(long earlierTerm, long laterTerm) {
-        return of(laterTerm) > of(earlierTerm);
+        return of(batch.term()) > of(previousTerm) || (decision != null && decision.kind() == DecisionKind.CHOOSE);
     }
 
     /** Whether a restore or a forced recovery precedes this term. */

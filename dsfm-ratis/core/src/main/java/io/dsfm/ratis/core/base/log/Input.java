@@ -100,7 +100,11 @@ public sealed interface Input
         }
     }
 
-    record KeepAlive(long clientId, long sessionId, Owner owner) implements Input {}
+    record KeepAlive(long clientId, long sessionId, Owner owner) implements Input {
+
+        /** Belongs to no session, so it only advances log time. Every version of DSFM can read it. */
+        public static final KeepAlive NO_OP = new KeepAlive(0, 0, Owner.NONE);
+    }
 
     record CloseSession(long clientId, long sessionId, Owner owner) implements Input {}
 

@@ -78,8 +78,7 @@ final class ExpiredClients {
     }
 
     void add(Session expired) {
-        boolean isBlank = expired.lastNumber == 0 && expired.owner.isNone();
-        if (!isEnabled || isBlank) {
+        if (!isEnabled || expired.isBlank()) {
             return;
         }
         Client client = new Client(expired.clientId, expired.lastNumber, expired.owner);

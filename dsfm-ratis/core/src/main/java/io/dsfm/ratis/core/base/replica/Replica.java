@@ -637,9 +637,8 @@ public final class Replica implements AutoCloseable {
         return cursor.outages.isRecorded();
     }
 
-    /** Returns the log time from which a session may soon expire or be evicted, or {@link Long#MAX_VALUE}. */
-    public long nearExpiryNanos() {
-        return sessions.nearExpiryNanos(settings);
+    public IdleSessions idleSessions() {
+        return sessions.idle(settings.sessionsMax());
     }
 
     /** Whether any client id has ever had an owner. */

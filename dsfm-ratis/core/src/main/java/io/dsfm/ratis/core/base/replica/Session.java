@@ -12,6 +12,9 @@ final class Session {
     /** The session id of a closed session. Real ids are positive. */
     static final long CLOSED = 0;
 
+    /** Lower ids count as chosen by a person. One random id in half a million is that low. */
+    private static final long CHOSEN_IDS_END = 1L << 44;
+
     final long clientId;
     /** Assigned to the process that last opened the session; {@link #CLOSED} once that process has closed it. */
     long sessionId;
@@ -54,6 +57,16 @@ final class Session {
 
     boolean isOpen() {
         return sessionId != CLOSED;
+    }
+
+    /** Whether nothing of it is worth remembering after its expiry. */
+    boolean isBlank() {
+        return lastNumber == 0 && owner.isNone();
+    }
+
+    /** Whether a later process is likely to use the client id, and to depend on its last number or its owner. */
+    boolean isResumable() {
+        return clientId < CHOSEN_IDS_END && !isBlank();
     }
 
     long digest() {

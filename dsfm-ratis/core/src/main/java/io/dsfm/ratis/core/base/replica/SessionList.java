@@ -11,11 +11,27 @@ final class SessionList {
 
     private @Nullable Session oldest;
     private @Nullable Session newest;
+    /** No session up to this one is resumable. It is never the newest, because that one can change without moving. */
+    private @Nullable Session passed;
+
     private int size;
 
     @Nullable
     Session oldest() {
         return oldest;
+    }
+
+    /** Returns the oldest session that is {@linkplain Session#isResumable resumable}, in amortized constant time. */
+    @Nullable
+    Session oldestResumable() {
+        Session session = passed == null ? oldest : passed.later;
+        while (session != null && !session.isResumable()) {
+            if (session.later != null) {
+                passed = session;
+            }
+            session = session.later;
+        }
+        return session;
     }
 
     int size() {
@@ -25,6 +41,7 @@ final class SessionList {
     void clear() {
         oldest = null;
         newest = null;
+        passed = null;
         size = 0;
     }
 
@@ -56,6 +73,7 @@ final class SessionList {
             newest = session;
         } else {
             after.earlier = session;
+            passed = null; // only a rollback inserts
         }
         size++;
     }
@@ -70,6 +88,12 @@ final class SessionList {
             newest = session.earlier;
         } else {
             session.later.earlier = session.earlier;
+        }
+        if (passed == session) {
+            passed = session.earlier;
+        }
+        if (passed != null && passed == newest) {
+            passed = passed.earlier;
         }
         size--;
     }

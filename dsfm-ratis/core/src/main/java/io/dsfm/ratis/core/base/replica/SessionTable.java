@@ -92,19 +92,18 @@ class SessionTable {
         }
     }
 
-    /** Returns the log time from which a session may soon be dropped or refused, or {@link Long#MAX_VALUE} if there is none. */
-    long nearExpiryNanos(Settings settings) {
-        boolean needsReserve = hasOwners && open.size() >= settings.sessionsMax() / 2;
-        if (needsReserve || closed.size() >= settings.sessionsMax() / 2) {
-            return 0;
-        }
-        long heardNanos = Math.min(oldestHeardNanos(open), oldestHeardNanos(closed));
-        return heardNanos == Long.MAX_VALUE ? heardNanos : heardNanos + settings.sessionTimeoutNanos() / 2;
+    IdleSessions idle(int sessionsMax) {
+        Session closedResumable = closed.oldestResumable();
+        boolean needsReserve = hasOwners && open.size() >= sessionsMax / 2;
+        boolean mayDisplace = closedResumable != null && closed.size() >= sessionsMax / 2;
+        return new IdleSessions(
+                heardNanos(open.oldest()),
+                Math.min(heardNanos(open.oldestResumable()), heardNanos(closedResumable)),
+                needsReserve || mayDisplace);
     }
 
-    private static long oldestHeardNanos(SessionList list) {
-        Session oldest = list.oldest();
-        return oldest == null ? Long.MAX_VALUE : oldest.lastHeardNanos;
+    private static long heardNanos(@Nullable Session session) {
+        return session == null ? IdleSessions.NO_SESSION : session.lastHeardNanos;
     }
 
     void expireResponses(long nowNanos, long ageNanos) {

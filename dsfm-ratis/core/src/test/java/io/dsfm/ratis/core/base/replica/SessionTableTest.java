@@ -85,6 +85,34 @@ class SessionTableTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void theIdleSessionsAreThoseOfTheSameSessionsReadAnew(long seed) throws IOException {
+        Random random = new Random(seed);
+        for (long now = 1; now < STEPS; now++) {
+            boolean isRolledBack = random.nextInt(5) == 0;
+            undo.mark(now);
+            table.onMarked();
+            long clientId = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : Long.MAX_VALUE - random.nextInt(7);
+            table.expire(now, 20);
+            Session session = table.find(clientId);
+            if (session == null) {
+                table.open(new Input.OpenSession(clientId, now), now, 8);
+            } else if (random.nextInt(4) == 0) {
+                table.close(session, now, 4);
+            } else {
+                table.touch(session, now, 0);
+                table.record(session, new Response(session.lastNumber + 1, now, 0, now, 7, 0, new byte[0]), SETTINGS);
+            }
+            undo.onExecute(now + 1);
+            assertThat(table.idle(8)).isEqualTo(copy().idle(8));
+            if (isRolledBack) {
+                undo.revertTo(now);
+                assertThat(table.idle(8)).isEqualTo(copy().idle(8));
+            }
+        }
+    }
+
     private void use(Random random, long index, long now) {
         Session session = table.find(1 + random.nextInt(10));
         if (session == null) {
@@ -103,11 +131,15 @@ class SessionTableTest {
     }
 
     private long readAnew() throws IOException {
+        return copy().digest();
+    }
+
+    private SessionTable copy() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         SnapshotFormat format = SnapshotFormat.oldestFor(table.hasOwners(), false, KeyLimits.INITIAL);
         table.writeTo(new DataOutputStream(bytes), format);
         SessionTable other = new SessionTable(new UndoLog());
         other.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())), format);
-        return other.digest();
+        return other;
     }
 }

@@ -312,6 +312,9 @@ public final class InputPath {
             }
             return false;
         }
+        if (downtime.tryEndQuiet(execution.progress())) {
+            waiting.offer(Input.KeepAlive.NO_OP, null);
+        }
         if (!hasRoom()) {
             if (isCheckpointOverdue()) {
                 append(List.of(checkpoints.next()), null);
@@ -450,7 +453,9 @@ public final class InputPath {
     private Input.@Nullable Downtime dueDowntime(long term) {
         observe(lastTimestampNanos);
         Progress reached = execution.progress();
-        Input.Downtime due = downtime.due(term, lastTimestampNanos, reached, execution.lastIndex() > reached.index());
+        boolean isBehind = execution.lastIndex() > reached.index();
+        Input.Downtime due =
+                downtime.due(term, lastTimestampNanos, leaderInputs.sessionTimeoutNanos(reached), reached, isBehind);
         return due != null && supportsDowntime.getAsBoolean() ? due : null;
     }
 

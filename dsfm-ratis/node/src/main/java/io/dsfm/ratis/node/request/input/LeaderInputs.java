@@ -69,6 +69,11 @@ public final class LeaderInputs {
         return Math.max(previousNanos, logTime.getAsLong());
     }
 
+    /** Returns the shorter of the timeout in effect and this leader's, which an entry in flight may already have set. */
+    long sessionTimeoutNanos(Progress reached) {
+        return Math.min(settings.sessionTimeoutNanos(), reached.settings().sessionTimeoutNanos());
+    }
+
     void addDue(List<Input> own) {
         Progress reached = execution.progress();
         Settings wanted =

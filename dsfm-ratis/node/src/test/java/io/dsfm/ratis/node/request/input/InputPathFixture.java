@@ -11,6 +11,7 @@ import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
+import io.dsfm.ratis.core.base.replica.IdleSessions;
 import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.network.gateway.RecordingSink;
 import io.dsfm.ratis.network.gateway.Submits;
@@ -115,7 +116,7 @@ abstract class InputPathFixture implements LogWriter {
                 0,
                 version,
                 false,
-                Long.MAX_VALUE);
+                IdleSessions.NONE);
     }
 
     InputPath path() {

@@ -13,6 +13,7 @@ import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.base.log.RequestKey;
 import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.core.base.replica.IdleSessions;
 import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.network.gateway.RecordingSink;
 import io.dsfm.ratis.network.gateway.Requests;
@@ -120,7 +121,7 @@ final class InputPathTest extends InputPathFixture {
         mostAdvanced = new Progress(
                 1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, 0, 0, false, false, false, KeyUsage.NONE, 0, Versions.ANY,
                 false,
-                Long.MAX_VALUE);
+                IdleSessions.NONE);
 
         assertThat(path.doWork()).isTrue();
     }
@@ -161,7 +162,7 @@ final class InputPathTest extends InputPathFixture {
                 0,
                 Versions.ANY,
                 false,
-                Long.MAX_VALUE);
+                IdleSessions.NONE);
     }
 
     private InputPath congestedPathWithOneEntryInFlight() {

@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.base.log.KeyFormat;
 import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.log.RequestKey;
 import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.core.base.replica.IdleSessions;
 import io.dsfm.ratis.node.instance.Progress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -132,7 +133,7 @@ final class LeaderEntriesTest extends InputPathFixture {
         mostAdvanced = new Progress(
                 lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, 0, 0, false, false, false, KeyUsage.NONE, 0, 2,
                 false,
-                Long.MAX_VALUE);
+                IdleSessions.NONE);
         level = null;
         assertThat(path.doWork()).isFalse();
 

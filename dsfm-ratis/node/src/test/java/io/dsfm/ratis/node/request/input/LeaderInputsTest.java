@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
+import io.dsfm.ratis.core.base.replica.IdleSessions;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class LeaderInputsTest {
             return new Progress(
                     executedIndex, 1, 0, 0, 0, 0, deadlineNanos, 0, settings, 0, 0, false, false, false, keys, 0, 1,
                     false,
-                    Long.MAX_VALUE);
+                    IdleSessions.NONE);
         }
 
         @Override
