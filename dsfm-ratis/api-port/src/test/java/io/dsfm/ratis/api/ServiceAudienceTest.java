@@ -146,6 +146,31 @@ final class ServiceAudienceTest {
     }
 
     @Test
+    void endUsersDoNotDisplaceAWorkerFromTheReserve() throws Exception {
+        List<Integer> ports = FreePorts.find(3);
+        start(0, ports, "group: test\nmembers:\n" + member(0, ports));
+        Stub.eventually("the node is ready", nodes.get(0)::isReady);
+        List<Stub.Call> ofWorker = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            ofWorker.add(subscribe(0, "worker", SubscribeRequest.newBuilder()));
+        }
+        List<Stub.Call> all = new ArrayList<>(ofWorker);
+        while (all.size() < 1_008) { // two for each user, so the worker has the most
+            all.add(subscribe(0, "user" + all.size() / 2, own()));
+        }
+        for (Stub.Call call : all) {
+            call.next(SubscribeResponse.parser());
+        }
+
+        subscribe(0, "newcomer", own()).next(SubscribeResponse.parser());
+
+        assertAnnSeesHerEvents(0, "first");
+        for (Stub.Call call : ofWorker) {
+            assertThat(nextResults(call).getResultsList()).hasSize(1);
+        }
+    }
+
+    @Test
     void theTesterShowsWhatEachRecipientGets() {
         try (ServiceTester mailer = ServiceTester.of(Mailer.class).caller("ann")) {
             for (String method : List.of("Store", "Wipe")) {

@@ -127,8 +127,7 @@ public final class GrpcServices extends HandlerRegistry {
         if (subscribers.count() < limit) {
             return;
         }
-        ResultFeed displaced =
-                FairShare.displacedBy(ownerOf(caller), subscribers.list(ResultFeed.class), ResultFeed::owner);
+        ResultFeed displaced = FairShare.displacedBy(ownerOf(caller), rivals(mayFollow), ResultFeed::owner);
         if (displaced == null) {
             throw new Refusal(
                     Status.Code.RESOURCE_EXHAUSTED,
@@ -136,6 +135,15 @@ public final class GrpcServices extends HandlerRegistry {
                             + ": up to " + limit);
         }
         subscribers.end(displaced, Replies.status(Status.Code.RESOURCE_EXHAUSTED, FairShare.DISPLACED));
+    }
+
+    /** Returns the subscriptions that a caller may displace. Workers that fit into the reserve are safe from end users. */
+    private List<ResultFeed> rivals(boolean mayFollow) {
+        List<ResultFeed> all = subscribers.list(ResultFeed.class);
+        List<ResultFeed> ofEndUsers =
+                all.stream().filter(feed -> !feed.mayFollow()).toList();
+        boolean workersFitReserve = all.size() - ofEndUsers.size() <= SUBSCRIBERS_RESERVED;
+        return !mayFollow && workersFitReserve ? ofEndUsers : all;
     }
 
     private static String ownerOf(Caller caller) {
@@ -157,6 +165,7 @@ public final class GrpcServices extends HandlerRegistry {
         return new ResultFeed(
                 call,
                 ownerOf(caller),
+                caller.may(Right.FOLLOW),
                 selection,
                 () -> methods.schema() != null,
                 host.clientOptions().build(),

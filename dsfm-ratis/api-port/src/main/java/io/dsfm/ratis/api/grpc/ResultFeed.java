@@ -32,6 +32,7 @@ final class ResultFeed extends EndableCall<byte[], byte[]> {
     private static final long NOTHING_SENT = -1;
 
     private final String owner;
+    private final boolean mayFollow;
     private final Selection selection;
     private final BooleanSupplier isService;
     private final ResultStream stream;
@@ -42,18 +43,21 @@ final class ResultFeed extends EndableCall<byte[], byte[]> {
      * Subscribes.
      *
      * @param owner whose share the subscription counts against
+     * @param mayFollow whether the caller has the right {@code follow}
      * @param group how to reach the group
      * @param transport a transport on the port's event loop
      */
     ResultFeed(
             ServerCall<byte[], byte[]> call,
             String owner,
+            boolean mayFollow,
             Selection selection,
             BooleanSupplier isService,
             ClientOptions group,
             Transport transport) {
         super(call);
         this.owner = owner;
+        this.mayFollow = mayFollow;
         this.selection = selection;
         this.isService = isService;
         StreamOptions options = StreamOptions.builder(group.addresses())
@@ -69,6 +73,10 @@ final class ResultFeed extends EndableCall<byte[], byte[]> {
 
     String owner() {
         return owner;
+    }
+
+    boolean mayFollow() {
+        return mayFollow;
     }
 
     /** The headers wait for the first position, because a caller may take them as the signal to submit. */
