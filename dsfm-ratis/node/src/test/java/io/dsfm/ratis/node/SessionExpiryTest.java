@@ -92,16 +92,21 @@ final class SessionExpiryTest {
     }
 
     @Test
-    void restartsAndRandomIdsLeaveTheWayBackToAnEarlierVersion() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain").start()) {
+    void restartsAndRandomIdsLeaveAnUpgradedGroupItsWayBack() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")) {
+            List<String> nodes = List.of("n1", "n2", "n3");
+            group.partition().withoutAudiences.addAll(nodes);
+            group.start();
             try (GroupClient client = group.client(RANDOM_ID)) {
                 client.submit(input("one"), KEY).join();
             }
 
             for (int i = 1; i <= 2; i++) {
-                group.stop("n1");
+                group.awaitCaughtUp();
+                nodes.forEach(group::stop);
+                group.partition().withoutAudiences.clear();
                 group.advanceClocks(Duration.ofHours(2));
-                group.start("n1");
+                group.start();
                 try (GroupClient client = group.client(RANDOM_ID + i)) {
                     client.submit(input("more")).join();
                 }
@@ -126,7 +131,7 @@ final class SessionExpiryTest {
     }
 
     private static Progress progress(TestGroup group) {
-        return group.node("n1").parts().execution().mostAdvanced().progress();
+        return group.node(group.awaitLeader()).parts().execution().mostAdvanced().progress();
     }
 
     @Test

@@ -638,7 +638,8 @@ public final class Replica implements AutoCloseable {
     }
 
     public IdleSessions idleSessions() {
-        return sessions.idle(settings.sessionsMax());
+        boolean hasNoWayBack = cursor.outputBytes > 0; // a logged output limit has the same feature level as downtime
+        return sessions.idle(settings.sessionsMax(), hasNoWayBack);
     }
 
     /** Whether any client id has ever had an owner. */

@@ -92,13 +92,15 @@ class SessionTable {
         }
     }
 
-    IdleSessions idle(int sessionsMax) {
-        Session closedResumable = closed.oldestResumable();
+    /** With {@code includesRandomIds}, every session counts as resumable, because a program may have chosen a large id. */
+    IdleSessions idle(int sessionsMax, boolean includesRandomIds) {
+        Session openResumable = includesRandomIds ? open.oldest() : open.oldestResumable();
+        Session closedResumable = includesRandomIds ? closed.oldest() : closed.oldestResumable();
         boolean needsReserve = hasOwners && open.size() >= sessionsMax / 2;
         boolean mayDisplace = closedResumable != null && closed.size() >= sessionsMax / 2;
         return new IdleSessions(
                 heardNanos(open.oldest()),
-                Math.min(heardNanos(open.oldestResumable()), heardNanos(closedResumable)),
+                Math.min(heardNanos(openResumable), heardNanos(closedResumable)),
                 needsReserve || mayDisplace);
     }
 

@@ -54,6 +54,17 @@ final class DowntimeTest {
     }
 
     @Test
+    void aLargeIdCountsAsResumableOnceEarlierVersionsAreRuledOutAnyway() {
+        long clientId = 1L << 60;
+        driver.submit(clientId, driver.open(clientId), 1, INPUT);
+        assertThat(driver.replica.idleSessions().resumableHeardNanos()).isEqualTo(IdleSessions.NO_SESSION);
+
+        driver.execute(new Batches().add(new Input.ChangeOutputLimit(1 << 10)));
+
+        assertThat(driver.replica.idleSessions().resumableHeardNanos()).isNotEqualTo(IdleSessions.NO_SESSION);
+    }
+
+    @Test
     void aFloodOfIdsDisplacesOnlyTheHighestAndThoseAreReportedAsUnknown() throws IOException {
         long highest = (1L << 40) + ExpiredClients.CLIENTS_MAX - 1;
         outage(0);

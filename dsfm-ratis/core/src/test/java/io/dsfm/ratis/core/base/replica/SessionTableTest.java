@@ -105,10 +105,10 @@ class SessionTableTest {
                 table.record(session, new Response(session.lastNumber + 1, now, 0, now, 7, 0, new byte[0]), SETTINGS);
             }
             undo.onExecute(now + 1);
-            assertThat(table.idle(8)).isEqualTo(copy().idle(8));
+            assertThat(table.idle(8, false)).isEqualTo(copy().idle(8, false));
             if (isRolledBack) {
                 undo.revertTo(now);
-                assertThat(table.idle(8)).isEqualTo(copy().idle(8));
+                assertThat(table.idle(8, false)).isEqualTo(copy().idle(8, false));
             }
         }
     }
