@@ -108,9 +108,9 @@ final class OversizedOutputTest {
             group.start();
             try (GroupClient client = group.client()) {
                 client.submit(input("guarded 5")).join();
-                group.partition().withoutAudiences.clear();
                 for (String node : NODES) {
                     group.stop(node);
+                    group.partition().withoutAudiences.remove(node);
                     group.start(node);
                     group.awaitCaughtUp();
                 }
