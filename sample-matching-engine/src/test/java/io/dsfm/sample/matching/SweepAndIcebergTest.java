@@ -75,7 +75,7 @@ class SweepAndIcebergTest {
                     : "buy 1 " + order + " " + (1 + random.nextInt(95)) + "@101"
                             + List.of(" ioc", " fok").get(random.nextInt(2))
                             + List.of("", "", " cancel-oldest", " cancel-newest").get(random.nextInt(4));
-            long client = 1 + random.nextInt(9);
+            long client = 1L + random.nextInt(9);
 
             Result actual = merged.submit(client, command);
             Result expected = peakByPeak.submit(client, command);

@@ -29,8 +29,6 @@ public record Caller(
         @Nullable BiPredicate<Right, String> methods,
         Predicate<String> actsFor) {
 
-    private static final Predicate<String> NOBODY = name -> false;
-
     /** The caller on a node without permissions. It has all rights but {@code delegate}, which only a permission grants. */
     public static final Caller ANYBODY = new Caller("", EnumSet.complementOf(EnumSet.of(Right.DELEGATE)), "");
 
@@ -46,7 +44,7 @@ public record Caller(
             String keyOwner,
             String identity,
             @Nullable BiPredicate<Right, String> methods) {
-        this(name, rights, description, keyOwner, identity, methods, NOBODY);
+        this(name, rights, description, keyOwner, identity, methods, other -> false);
     }
 
     /** Creates a caller whose idempotency keys belong to its name. */

@@ -82,11 +82,8 @@ final class RequestParts {
         features = new GroupFeatures(stored.directory(), network, group.changes()::othersAndNewcomer, usedFeatures);
         LeaderInputs leaderInputs = new LeaderInputs(
                 ExecutionParts.settings(config), () -> keyLimits(view.progress().keys()), view, clock::now);
-        // A service enforces a limit of its own, so its group can still go back to an earlier version of DSFM.
         leaderInputs.logOutputLimit(
-                config.limits().outputBytes(),
-                () -> execution.mostAdvanced().provider().callTimeLimit().isZero() && features.supportsLoggedLimits(),
-                features::usesLoggedLimits);
+                config.limits().outputBytes(), features::supportsLoggedLimits, features::usesLoggedLimits);
         inputPath = new InputPath(
                 config.limits(),
                 leaderInputs,
