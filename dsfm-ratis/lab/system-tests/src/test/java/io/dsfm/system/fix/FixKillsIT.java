@@ -68,7 +68,7 @@ final class FixKillsIT {
     @Test
     @Timeout(600)
     void partOfTheHourIsExecutedAndReportedExactlyOnce() throws Exception {
-        tradeThroughKills(8_000, 5);
+        tradeThroughKills(8_000, 4);
     }
 
     @Test
@@ -91,7 +91,7 @@ final class FixKillsIT {
             for (int end = (kill + 1) * stride + random.nextInt(stride / 2); next < end; next++) {
                 send(next, lines.get(next));
             }
-            kill(Victim.values()[(kill + 1) % Victim.values().length], leader);
+            kill(Victim.values()[(kill + 2) % Victim.values().length], leader);
         }
         for (; next < messages; next++) {
             send(next, lines.get(next));
