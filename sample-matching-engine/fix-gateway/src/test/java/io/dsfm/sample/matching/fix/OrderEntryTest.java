@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The cases that real processes rarely produce. {@code FixGatewayIT} in the system tests has the others. */
-final class TraderTest {
+final class OrderEntryTest {
 
     private static final Terms TERMS = new Terms(
             new Instrument("S", 1, BigDecimal.ONE), Side.BUY, OrderType.LIMIT, TimeInForce.DAY, 5, 10, 0, 0, 0);
