@@ -16,6 +16,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class FixGatewayIT {
 
-    private static final int MAX_TESTS = 16;
+    private static final int MAX_TESTS = 20;
 
     @TempDir
     private static Path directory;
@@ -344,6 +345,47 @@ final class FixGatewayIT {
         venue.startGateway();
 
         ann.ask("35=F 11=b 41=a" + buy, "150=4");
+    }
+
+    @Test
+    void stopsOnAFullDiskAndLosesNothing() throws Exception {
+        venue.gateway().kill();
+        long limitKib = Files.size(venue.journal()) / 1_024 + 200;
+        venue.startGateway(venue.settings, "bash", "-c", "ulimit -f " + limitKib + " && exec \"$@\"", "limited");
+        FixTrader ann = trader("ann");
+        int sent = 0;
+        for (; venue.isGatewayAlive(); sent++) {
+            ann.send("35=D 11=" + sent + " 38=1 40=2 44=10" + buy);
+            venue.gateway().process().waitFor(1, TimeUnit.MILLISECONDS);
+        }
+        assertThat(venue.gateway().awaitExit()).isEqualTo(1);
+        assertThat(venue.gateway().output()).contains("cannot write the journal");
+
+        venue.startGateway();
+
+        for (int order = 0; order < sent; order++) {
+            ann.expect("150=0 11=" + order);
+        }
+        ann.ask("35=H 11=0" + buy, "150=I 39=0");
+    }
+
+    @Test
+    void servesTradersOverTls() throws Exception {
+        String store = directory.resolve("fix.jks").toString();
+        String options = "-genkeypair -keyalg EC -dname CN=venue -storetype JKS -storepass secret -keypass secret";
+        List<String> keytool = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
+        keytool.addAll(List.of(options.split(" ", -1)));
+        keytool.addAll(List.of("-keystore", store));
+        assertThat(new ProcessBuilder(keytool).start().waitFor()).isZero();
+        String tls = "SocketUseSSL=Y\nSocketKeyStore=" + store + "\nSocketKeyStorePassword=secret\n";
+        String settings = Files.readString(venue.settings).replace("[DEFAULT]\n", "[DEFAULT]\n" + tls);
+        venue.gateway().kill();
+        venue.startGateway(Files.writeString(directory.resolve("tls.cfg"), settings));
+        connections.add(venue.gateway()::kill);
+
+        FixTrader ann = trader("ann", "SocketUseSSL=Y", "SocketTrustStore=" + store, "SocketTrustStorePassword=secret");
+
+        ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
     }
 
     private static void assertStops(Path settings, int exitCode, String message) throws Exception {

@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
 /** Three node processes with the matching engine, and the FIX gateway in a fourth. */
 final class FixVenue implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofSeconds(120);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final Path LOG_SETTINGS =
             Path.of("../../client/src/test/resources/logback-test.xml").toAbsolutePath();
@@ -178,22 +178,29 @@ final class FixVenue implements AutoCloseable {
     }
 
     void startGateway() throws Exception {
-        gateway = launch(settings);
+        startGateway(settings);
+    }
+
+    /** The wrapper is a command that runs its arguments. */
+    void startGateway(Path settingsFile, String... wrapper) throws Exception {
+        gateway = launch(settingsFile, wrapper);
         gateway.awaitOutput("accepts logons");
     }
 
-    Gateway launch(Path settingsFile) throws IOException {
+    Gateway launch(Path settingsFile, String... wrapper) throws IOException {
         Path log = directory.resolve("gateway-" + started.size() + ".log");
-        Process process = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-Xmx512m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dlogback.configurationFile=" + LOG_SETTINGS,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        FixGateway.class.getName(),
-                        settingsFile.toString())
+        List<String> command = new ArrayList<>(List.of(wrapper));
+        command.addAll(List.of(
+                System.getProperty("java.home") + "/bin/java",
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Dlogback.configurationFile=" + LOG_SETTINGS,
+                "-cp",
+                System.getProperty("java.class.path"),
+                FixGateway.class.getName(),
+                settingsFile.toString()));
+        Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
