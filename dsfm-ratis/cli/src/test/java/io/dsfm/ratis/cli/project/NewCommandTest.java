@@ -36,9 +36,10 @@ final class NewCommandTest {
 
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(run.out()).contains("the application 'my-app'").contains("./dsfm dev");
+        boolean hasParentPom = sample == Sample.LEDGER || sample == Sample.MATCHING_ENGINE;
         for (Path file : files(folder)) {
             if (file.toString().endsWith(".jar")
-                    || (sample == Sample.LEDGER && file.toString().endsWith(".pom"))) {
+                    || (hasParentPom && file.toString().endsWith(".pom"))) {
                 continue;
             }
             String text = Files.readString(file);
