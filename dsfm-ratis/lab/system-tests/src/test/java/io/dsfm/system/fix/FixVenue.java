@@ -22,10 +22,12 @@ import io.dsfm.sample.matching.domain.Cancel;
 import io.dsfm.sample.matching.domain.Command;
 import io.dsfm.sample.matching.domain.Reply;
 import io.dsfm.sample.matching.fix.FixGateway;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -189,15 +191,16 @@ final class FixVenue implements AutoCloseable {
 
     Gateway launch(Path settingsFile, String... wrapper) throws IOException {
         Path log = directory.resolve("gateway-" + started.size() + ".log");
+        Path logSettings = Files.createDirectories(directory.resolve("logging")); // or it would log every message
+        Files.copy(LOG_SETTINGS, logSettings.resolve("logback.xml"), StandardCopyOption.REPLACE_EXISTING);
         List<String> command = new ArrayList<>(List.of(wrapper));
         command.addAll(List.of(
                 System.getProperty("java.home") + "/bin/java",
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=" + LOG_SETTINGS,
                 "-cp",
-                System.getProperty("java.class.path"),
+                logSettings + File.pathSeparator + System.getProperty("java.class.path"),
                 FixGateway.class.getName(),
                 settingsFile.toString()));
         Process process = new ProcessBuilder(command)
