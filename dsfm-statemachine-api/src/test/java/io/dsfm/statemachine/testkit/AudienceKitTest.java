@@ -88,7 +88,8 @@ final class AudienceKitTest {
         kit(guarded)
                 .replay(Recording.of("input ff"))
                 .outputBytes(64)
-                .outputInvariant("no events", (machine, output) -> output.events().isEmpty())
+                .outputInvariant(
+                        "no events", (machine, output) -> output.events().isEmpty())
                 .run();
     }
 

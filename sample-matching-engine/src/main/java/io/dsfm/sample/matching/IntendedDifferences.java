@@ -82,12 +82,16 @@ final class IntendedDifferences {
 
     /** Whether the sender is not an operator, or is a new caller, which gets another trader id. */
     private static boolean concernsSender(Given later) {
-        return decoded(later).findFirst().filter(IntendedDifferences::concernsSender).isPresent();
+        return decoded(later)
+                .findFirst()
+                .filter(IntendedDifferences::concernsSender)
+                .isPresent();
     }
 
     private static boolean concernsSender(Event first) {
         if (first instanceof Event.Rejected rejected) {
-            return rejected.code() == RejectCode.NOT_OPERATOR || rejected.order().clientId() < 0;
+            return rejected.code() == RejectCode.NOT_OPERATOR
+                    || rejected.order().clientId() < 0;
         }
         return first instanceof Event.Accepted accepted && accepted.clientId() < 0;
     }

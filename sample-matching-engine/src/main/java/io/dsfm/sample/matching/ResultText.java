@@ -57,7 +57,8 @@ final class ResultText {
             return "replace-total " + replace.orderId() + " " + replace.totalLots() + "@" + replace.priceTicks();
         }
         if (command instanceof CancelFor cancel) {
-            return "cancel-for " + cancel.order().clientId() + " " + cancel.order().orderId();
+            return "cancel-for " + cancel.order().clientId() + " "
+                    + cancel.order().orderId();
         }
         if (command instanceof MassCancelFor cancel) {
             return "mass-cancel-for " + cancel.traderId()
@@ -196,7 +197,8 @@ final class ResultText {
             return "trader " + trader.traderId();
         }
         if (answer instanceof Answer.Operators operators) {
-            StringBuilder text = new StringBuilder("operators named=" + operators.callers().size());
+            StringBuilder text =
+                    new StringBuilder("operators named=" + operators.callers().size());
             operators.callers().forEach(caller -> text.append('\n').append(caller));
             return text.toString();
         }

@@ -69,7 +69,8 @@ final class Words {
         }
         if (!CallerName.isValid(name.toString())) {
             throw new IllegalArgumentException("invalid caller: caller='" + name + "', accepted: the name of an"
-                    + " authenticated caller, such as token:ann, with up to " + Limits.MAX_CALLER_CHARS + " characters");
+                    + " authenticated caller, such as token:ann, with up to " + Limits.MAX_CALLER_CHARS
+                    + " characters");
         }
         return name.toString();
     }

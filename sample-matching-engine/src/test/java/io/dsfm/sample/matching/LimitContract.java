@@ -178,7 +178,9 @@ public abstract class LimitContract {
         assertThat(closed.reply().cancelledLots()).isEqualTo(Limits.MAX_CANCELS_PER_INPUT);
         assertThat(closed.reply().restingLots()).isEqualTo(1);
         for (SymbolState state : new SymbolState[] {SymbolState.OPEN, SymbolState.HALTED}) {
-            assertThat(engine.execute(OPERATOR, new SetState(SYMBOL, state)).reply().code())
+            assertThat(engine.execute(OPERATOR, new SetState(SYMBOL, state))
+                            .reply()
+                            .code())
                     .isEqualTo(RejectCode.SYMBOL_CLOSING);
         }
         Result fired = engine.fireNext(engine.nowNanos()).orElseThrow().result();

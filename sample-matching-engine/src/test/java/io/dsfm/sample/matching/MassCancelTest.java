@@ -40,7 +40,8 @@ class MassCancelTest {
     @ParameterizedTest
     @MethodSource("variants")
     void noOrderInTheScopeTradesOrTriggersAndEachIsReportedOnce(StateMachineProvider variant) {
-        for (String command : List.of("mass-cancel own", "mass-cancel own 1", "mass-cancel all 1", "mass-cancel-for 1")) {
+        for (String command :
+                List.of("mass-cancel own", "mass-cancel own 1", "mass-cancel all 1", "mass-cancel-for 1")) {
             Engine engine = withOrders(variant);
 
             Result first = engine.submit(command.contains("own") ? 1 : OPERATOR, command);
@@ -106,7 +107,9 @@ class MassCancelTest {
 
         assertThat(first.events(Event.Depth.class)).hasSize(Limits.MAX_LEVELS_PER_MASS_CANCEL);
         assertThat(first.events(Event.TopOfBook.class)).containsExactly(new Event.TopOfBook(1, 0, 0, 0, 0));
-        assertThat(copy.values()).filteredOn(level -> level.orders() > 0).containsExactly(new Answer.Level(1_300, 4, 1));
+        assertThat(copy.values())
+                .filteredOn(level -> level.orders() > 0)
+                .containsExactly(new Answer.Level(1_300, 4, 1));
     }
 
     @ParameterizedTest
@@ -169,7 +172,8 @@ class MassCancelTest {
         engine.submit(OPERATOR, "add-symbol 1 X");
         engine.submit(OPERATOR, "configure 1 step 1 band 1-9000 feed depth");
         for (int order = 1; order < ORDERS; order++) {
-            engine.execute(1, NewOrder.limit(1, order, Side.SELL, 1, 100 + order).until(LATE));
+            engine.execute(
+                    1, NewOrder.limit(1, order, Side.SELL, 1, 100 + order).until(LATE));
         }
         engine.execute(1, NewOrder.stop(1, ORDERS, Side.BUY, 1, 100));
         return engine;

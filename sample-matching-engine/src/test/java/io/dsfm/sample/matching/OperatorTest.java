@@ -42,10 +42,18 @@ class OperatorTest {
     void untilOneIsNamedOnlyANodeAndTheReservedClientAreOperators(StateMachineProvider variant) {
         for (String command : RESTRICTED) {
             assertThat(isAllowed(withSymbol(variant), 5, command)).as(command).isFalse();
-            assertThat(isAllowed(withSymbol(variant).as("ann"), FIRST, command)).as(command).isFalse();
-            assertThat(isAllowed(withSymbol(variant).as("dsfm:shop"), 5, command)).as(command).isFalse();
-            assertThat(isAllowed(withSymbol(variant), FIRST, command)).as(command).isTrue();
-            assertThat(isAllowed(withSymbol(variant).as(NODE), 5, command)).as(command).isTrue();
+            assertThat(isAllowed(withSymbol(variant).as("ann"), FIRST, command))
+                    .as(command)
+                    .isFalse();
+            assertThat(isAllowed(withSymbol(variant).as("dsfm:shop"), 5, command))
+                    .as(command)
+                    .isFalse();
+            assertThat(isAllowed(withSymbol(variant), FIRST, command))
+                    .as(command)
+                    .isTrue();
+            assertThat(isAllowed(withSymbol(variant).as(NODE), 5, command))
+                    .as(command)
+                    .isTrue();
         }
     }
 
@@ -165,8 +173,8 @@ class OperatorTest {
         }
 
         for (String caller : List.of("", "bob")) {
-            for (String text :
-                    List.of("counters", "report 1", "depth 1 all", "order 5 1", "order 5 2", "order -1 2", "orders -1")) {
+            for (String text : List.of(
+                    "counters", "report 1", "depth 1 all", "order 5 1", "order 5 2", "order -1 2", "orders -1")) {
                 byte[] query = MatchingApplication.TEXT_FORMAT.parseQuery(text);
                 assertThat(secretive.machine().query(caller, ByteBuffer.wrap(query)))
                         .as(text)

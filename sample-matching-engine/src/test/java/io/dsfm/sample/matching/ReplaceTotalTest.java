@@ -45,7 +45,9 @@ class ReplaceTotalTest {
     @MethodSource("variants")
     void aTotalThatIsFilledEndsTheOrder(StateMachineProvider variant) {
         for (String size : List.of("60@500", "1@7")) {
-            assertThat(partlyFilled(variant).submit(1, "replace-total 17 " + size).events())
+            assertThat(partlyFilled(variant)
+                            .submit(1, "replace-total 17 " + size)
+                            .events())
                     .containsExactly(
                             new Event.Cancelled(new OrderKey(1, 17), 40, 0, 1, Side.BUY, CancelReason.TOTAL_FILLED));
         }

@@ -74,7 +74,8 @@ class SweepAndIcebergTest {
                             + Math.min(lots, 1 + random.nextInt(9))
                     : "buy 1 " + order + " " + (1 + random.nextInt(95)) + "@101"
                             + List.of(" ioc", " fok").get(random.nextInt(2))
-                            + List.of("", "", " cancel-oldest", " cancel-newest").get(random.nextInt(4));
+                            + List.of("", "", " cancel-oldest", " cancel-newest")
+                                    .get(random.nextInt(4));
             long client = 1L + random.nextInt(9);
 
             Result actual = merged.submit(client, command);
@@ -119,7 +120,8 @@ class SweepAndIcebergTest {
         engine.as("x".repeat(Limits.MAX_CALLER_CHARS));
         int visits = Limits.MAX_VISITS_BEFORE_TRIGGER - 1 + Limits.MAX_VISITS_PER_ORDER;
         for (int order = 1; order <= visits + 1; order++) {
-            engine.execute(1, NewOrder.limit(1, order, Side.SELL, 1, 100 + order).until(LATE));
+            engine.execute(
+                    1, NewOrder.limit(1, order, Side.SELL, 1, 100 + order).until(LATE));
         }
         for (int stop = 1; stop < Limits.MAX_TRIGGERS_PER_INPUT; stop++) {
             engine.submit(1, "buy 1 " + (100_000 + stop) + " 1@" + stop + " stop 100 until " + LATE);

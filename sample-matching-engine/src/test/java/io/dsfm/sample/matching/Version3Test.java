@@ -81,7 +81,8 @@ class Version3Test {
 
         assertThat(engine.submit(7, "replace-total 1 5@500").reply())
                 .isEqualTo(new Reply(null, RejectCode.UNKNOWN_CODE, 0, 0, 0, 0, 0));
-        assertThat(engine.ask(new Query.OpenOrders())).isEqualTo(new Answer.Rejected((byte) 0, RejectCode.UNKNOWN_CODE));
+        assertThat(engine.ask(new Query.OpenOrders()))
+                .isEqualTo(new Answer.Rejected((byte) 0, RejectCode.UNKNOWN_CODE));
         assertThat(engine.submit(7, "halt 1").reply().isAccepted()).isTrue();
     }
 

@@ -36,8 +36,8 @@ class VisitLimitDifferentialTest {
         long allLots = makers - ICEBERGS + ICEBERGS * ICEBERG_LOTS;
 
         for (long lots : List.of(allLots - ICEBERG_LOTS, allLots + 1)) {
-            for (NewOrder order : List.of(
-                    NewOrder.limit(SYMBOL, 1, Side.BUY, lots, 3), NewOrder.fok(SYMBOL, 1, Side.BUY, lots, 3))) {
+            for (NewOrder order :
+                    List.of(NewOrder.limit(SYMBOL, 1, Side.BUY, lots, 3), NewOrder.fok(SYMBOL, 1, Side.BUY, lots, 3))) {
                 differential.execute(new TimedInput(2, 1, false, order.encode()));
                 differential.rollBack(full);
             }
@@ -52,7 +52,8 @@ class VisitLimitDifferentialTest {
             engine.execute(1, NewOrder.limit(SYMBOL, orderId, Side.SELL, 1, 1));
         }
         for (int peak = 1; peak <= ICEBERGS; peak++) {
-            engine.execute(3, NewOrder.limit(SYMBOL, peak, Side.SELL, ICEBERG_LOTS, 2).withDisplay(peak));
+            engine.execute(
+                    3, NewOrder.limit(SYMBOL, peak, Side.SELL, ICEBERG_LOTS, 2).withDisplay(peak));
         }
         engine.execute(4, NewOrder.limit(SYMBOL, 1, Side.SELL, 1, 3));
         return engine.snapshot();

@@ -126,7 +126,8 @@ final class ShardedCallersTest {
         byte[] visit = LockerNodes.call("Visit", key);
         byte[] read = LockerNodes.call("Read", key);
 
-        try (ShardedClient gateway = ShardedClient.connect(shards.map, options -> options.tls(tls).deadline(Stub.TIMEOUT))) {
+        try (ShardedClient gateway =
+                ShardedClient.connect(shards.map, options -> options.tls(tls).deadline(Stub.TIMEOUT))) {
             assertThatThrownBy(gateway.submit(visit, forBob)::join).hasCauseInstanceOf(NotPermittedException.class);
             assertThatThrownBy(gateway.queryOnBehalfOf("bob", read, Stub.TIMEOUT)::join)
                     .hasCauseInstanceOf(NotPermittedException.class);
@@ -141,7 +142,8 @@ final class ShardedCallersTest {
     }
 
     private static String text(byte[] reply) throws Exception {
-        return StringValue.parseFrom(Reply.decode(ByteBuffer.wrap(reply)).response()).getValue();
+        return StringValue.parseFrom(Reply.decode(ByteBuffer.wrap(reply)).response())
+                .getValue();
     }
 
     private void start(IntFunction<String> settings) throws Exception {

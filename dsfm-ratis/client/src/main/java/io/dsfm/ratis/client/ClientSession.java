@@ -346,7 +346,9 @@ final class ClientSession {
         if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED && !refusal.getMethodDenied()) {
             lose(SessionLoss.of(what, Refusals.right(refusal.getMissingRight()))); // every other request would fail too
         } else if (refusal.getMethodDenied() && !request.hasFailed() && !request.mayBeExecuted()) {
-            fail(request, new NotPermittedException(request.describe(what), Refusals.deniedRight(refusal, Right.SUBMIT)));
+            fail(
+                    request,
+                    new NotPermittedException(request.describe(what), Refusals.deniedRight(refusal, Right.SUBMIT)));
         } else if (!request.hasFailed()) {
             fail(request, request.failure(Refusals.reason(refusal), what));
         } else if (request.isSkipSent && refusal.getReason() == RefusalReason.INVALID) {

@@ -90,7 +90,9 @@ final class AlternativeNames {
     static List<String> ofAllKinds(X509Certificate certificate) {
         return entries(certificate).stream()
                 .map(name -> name.get(0) + " "
-                        + (name.get(1) instanceof byte[] encoded ? HexFormat.of().formatHex(encoded) : name.get(1)))
+                        + (name.get(1) instanceof byte[] encoded
+                                ? HexFormat.of().formatHex(encoded)
+                                : name.get(1)))
                 .sorted()
                 .toList();
     }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Permission;
-import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -328,7 +327,8 @@ public final class NodeTls {
         String node = AlternativeNames.ofNodeLike(certificate, identities.apply(""));
         if (node != null) {
             // A node's key already allows writing anything to the log, so it needs no permission.
-            return new Caller(permissions.isEmpty() ? "" : node, Caller.ANYBODY.rights(), "name=" + node, "", node, null);
+            return new Caller(
+                    permissions.isEmpty() ? "" : node, Caller.ANYBODY.rights(), "name=" + node, "", node, null);
         }
         String name = AlternativeNames.ofClient(certificate);
         if (permissions.isEmpty()) {

@@ -11,7 +11,8 @@ final class SubmitOptionsTest {
 
     @Test
     void refusesToActForANameThatNoCallerCanHave() {
-        for (String name : List.of("", "Ann", "a b", "dsfm:shop", "dsfm:shop/n1", "token:", "token:\n", "a".repeat(256))) {
+        for (String name :
+                List.of("", "Ann", "a b", "dsfm:shop", "dsfm:shop/n1", "token:", "token:\n", "a".repeat(256))) {
             assertThatThrownBy(() -> SubmitOptions.DEFAULT.onBehalfOf(name))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("invalid caller: name=");
@@ -28,7 +29,8 @@ final class SubmitOptionsTest {
     @Test
     void aLeaderThatKnowsOnlyTheVouchersOfNodesGetsNoDelegatedCall() {
         Welcome earlier = Welcome.newBuilder().setSupportsVouchers(true).build();
-        String voucher = SubmitOptions.DEFAULT.onBehalfOf("spiffe://example.org/ann").voucher();
+        String voucher =
+                SubmitOptions.DEFAULT.onBehalfOf("spiffe://example.org/ann").voucher();
 
         assertThat(Refusals.understands(earlier, voucher)).isFalse();
         assertThat(Refusals.understands(earlier, "secret ann")).isTrue();

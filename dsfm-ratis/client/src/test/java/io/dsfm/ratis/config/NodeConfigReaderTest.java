@@ -264,7 +264,8 @@ final class NodeConfigReaderTest {
                 .containsExactly(
                         new Permission("gw", Set.of(Right.SUBMIT), List.of("Buy")),
                         Permission.delegate("gw", List.of("*.org", "token:*")));
-        assertThat(NodeConfigReader.parse(NodeConfigWriter.format(config), FILE)).isEqualTo(config);
+        assertThat(NodeConfigReader.parse(NodeConfigWriter.format(config), FILE))
+                .isEqualTo(config);
     }
 
     @ParameterizedTest

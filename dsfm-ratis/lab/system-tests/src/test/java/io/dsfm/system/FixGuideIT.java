@@ -69,6 +69,7 @@ final class FixGuideIT {
 
     /** Uses the DSFM that created the project, with small JVMs. */
     private static String installedLauncher() {
-        return "DSFM_HOME= DSFM_CACHE=off DSFM_JAVA_OPTS='" + Installation.ENVIRONMENT.get("DSFM_JAVA_OPTS") + "' ./dsfm";
+        return "DSFM_HOME= DSFM_CACHE=off DSFM_JAVA_OPTS='" + Installation.ENVIRONMENT.get("DSFM_JAVA_OPTS")
+                + "' ./dsfm";
     }
 }

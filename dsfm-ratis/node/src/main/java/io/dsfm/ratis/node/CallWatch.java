@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node;
 
-import java.util.function.BooleanSupplier;
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.node.group.coordination.CallProtocol;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
@@ -16,6 +15,7 @@ import io.dsfm.ratis.node.request.SkipRequests;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.LogReader;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

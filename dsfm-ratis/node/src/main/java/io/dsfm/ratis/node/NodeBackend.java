@@ -199,7 +199,8 @@ final class NodeBackend implements NodeService {
     @Override
     public Refusal.@Nullable Builder refusalOfCallers() {
         // Nobody has asked for implied callers, so a member that has never connected must not stop the group.
-        boolean isImplied = access.callers().isImplied() && requestParts.features().mayImplyCallers();
+        boolean isImplied =
+                access.callers().isImplied() && requestParts.features().mayImplyCallers();
         if (isImplied || requestParts.features().supportsCallers()) {
             return null;
         }
@@ -261,7 +262,8 @@ final class NodeBackend implements NodeService {
     /** Until the upgrade ends, a client would otherwise be named or anonymous depending on which node leads. */
     @Override
     public String identityOf(Caller client) {
-        boolean isDeferred = access.callers().isImplied() && !requestParts.features().mayImplyCallers();
+        boolean isDeferred =
+                access.callers().isImplied() && !requestParts.features().mayImplyCallers();
         return isDeferred ? "" : client.identity();
     }
 

@@ -42,8 +42,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class AudienceTest {
 
     private static final List<Permission> PERMISSIONS = List.of(
-            new Permission("ann", Set.of(Right.SUBMIT)), new Permission("bob", Set.of(Right.SUBMIT)),
-            new Permission("reader", Set.of(Right.QUERY)), new Permission("auditor", Set.of(Right.FOLLOW)),
+            new Permission("ann", Set.of(Right.SUBMIT)),
+            new Permission("bob", Set.of(Right.SUBMIT)),
+            new Permission("reader", Set.of(Right.QUERY)),
+            new Permission("auditor", Set.of(Right.FOLLOW)),
             Permission.delegate("gateway", List.of("bob", "reader")));
 
     @TempDir

@@ -160,7 +160,8 @@ final class CertifiedCallersTest {
             try (GroupClient bob = client(group, "bob.trading", 1)) {
                 assertThat(caller(bob.submit(CALL))).isEqualTo("bob.trading");
             }
-            assertThat(first.status().join().getNode()).isEqualTo(second.status().join().getNode());
+            assertThat(first.status().join().getNode())
+                    .isEqualTo(second.status().join().getNode());
         }
     }
 

@@ -124,7 +124,8 @@ class LedgerMachine implements StateMachine {
             return;
         }
         if (text.equals("room")) {
-            outputs.reply(ByteBuffer.allocate(4).putInt(outputs.remainingBytes()).array());
+            outputs.reply(
+                    ByteBuffer.allocate(4).putInt(outputs.remainingBytes()).array());
             return;
         }
         if (text.startsWith("guarded ")) {

@@ -5,7 +5,6 @@ import static io.dsfm.ratis.node.TestGroup.TIMEOUT;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.ResultStream;
@@ -88,7 +87,10 @@ final class OversizedOutputTest {
                 group.start(node);
             }
 
-            assertThat(oversized).succeedsWithin(TIMEOUT).extracting(Result::sequence).isEqualTo(2L);
+            assertThat(oversized)
+                    .succeedsWithin(TIMEOUT)
+                    .extracting(Result::sequence)
+                    .isEqualTo(2L);
             assertThat(client.submit(input("long 5000")).join().sequence()).isEqualTo(3);
             assertSameState(group, 3);
 

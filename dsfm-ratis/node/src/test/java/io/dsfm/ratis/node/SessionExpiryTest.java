@@ -122,7 +122,8 @@ final class SessionExpiryTest {
                 .with(new SessionLimits(Duration.ofSeconds(2), 100, 100, 1 << 20))
                 .start()) {
             group.awaitLeader();
-            try (RawConnection abandoned = new RawConnection(group.config("n1").self().clientAddress())) {
+            try (RawConnection abandoned =
+                    new RawConnection(group.config("n1").self().clientAddress())) {
                 abandoned.open(RANDOM_ID);
             }
 
@@ -131,7 +132,11 @@ final class SessionExpiryTest {
     }
 
     private static Progress progress(TestGroup group) {
-        return group.node(group.awaitLeader()).parts().execution().mostAdvanced().progress();
+        return group.node(group.awaitLeader())
+                .parts()
+                .execution()
+                .mostAdvanced()
+                .progress();
     }
 
     @Test

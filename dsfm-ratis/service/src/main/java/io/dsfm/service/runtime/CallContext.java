@@ -119,7 +119,9 @@ final class CallContext implements Context {
         String caller = current == null ? queryCaller : current.caller();
         if (caller.isEmpty() && !hasWarned && (current == null || !isReplay && clientId != InputContext.NO_CLIENT)) {
             hasWarned = true;
-            definition.log().warn("a handler read an empty caller(); only tokens and client certificates identify callers");
+            definition
+                    .log()
+                    .warn("a handler read an empty caller(); only tokens and client certificates identify callers");
         }
         return caller;
     }

@@ -26,12 +26,7 @@ final class TimerCancel implements Outputs {
     /** Returns whether the trader has more orders than one input may cancel, which happens only in version 3. */
     static boolean execute(StateMachine engine, Watch watch, InputContext timer, int version, Outputs outputs) {
         Context context = new Context(
-                timer.index(),
-                timer.sequence(),
-                timer.timestampNanos(),
-                watch.clientId(),
-                watch.caller(),
-                version);
+                timer.index(), timer.sequence(), timer.timestampNanos(), watch.clientId(), watch.caller(), version);
         TimerCancel cancel = new TimerCancel(outputs);
         engine.execute(
                 context, ByteBuffer.wrap(new MassCancel(CancelScope.OWN, MassCancel.NO_SYMBOL).encode()), cancel);

@@ -194,7 +194,10 @@ public final class SnapshotReader {
         if (isKnown) {
             in.next(Long.BYTES);
             filledLots = in.longAt(0);
-            check(filledLots >= 0 && filledLots <= (isWaiting() ? 0 : statistics.tradedLots()), "filledLots", filledLots);
+            check(
+                    filledLots >= 0 && filledLots <= (isWaiting() ? 0 : statistics.tradedLots()),
+                    "filledLots",
+                    filledLots);
         }
     }
 

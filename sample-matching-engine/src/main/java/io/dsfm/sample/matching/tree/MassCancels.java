@@ -14,7 +14,11 @@ import java.util.NavigableMap;
 
 /** Executes the current command, a mass cancel that has passed its checks, up to the feed and the reply. */
 record MassCancels(
-        CommandDecoder command, NavigableMap<Integer, Book> books, Orders orders, Venue venue, ResultPublisher results) {
+        CommandDecoder command,
+        NavigableMap<Integer, Book> books,
+        Orders orders,
+        Venue venue,
+        ResultPublisher results) {
 
     /** Before version 4, a trader with more orders finds the first batch in the books, rather than sort them all. */
     private static final int MAX_SORTED_ORDERS = 10_000;

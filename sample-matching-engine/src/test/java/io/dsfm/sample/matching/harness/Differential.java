@@ -100,7 +100,9 @@ public final class Differential {
         if (ofAll.get(0).isEmpty()) {
             return false;
         }
-        compare(ofAll.stream().map(timer -> timer.orElseThrow().result()).toList(), "timer " + timerIds.get(0) + " fires");
+        compare(
+                ofAll.stream().map(timer -> timer.orElseThrow().result()).toList(),
+                "timer " + timerIds.get(0) + " fires");
         return true;
     }
 

@@ -213,10 +213,12 @@ public final class NaiveMatchingEngine implements StateMachine {
             if (command.timeInForce() == TimeInForce.GTT && command.deadlineNanos() <= nowNanos) {
                 return RejectCode.DEADLINE_PASSED;
             }
-            if (command.timeInForce().mayRest() && state.orders().size() + venue.unreportedOrders() >= maxRestingOrders) {
+            if (command.timeInForce().mayRest()
+                    && state.orders().size() + venue.unreportedOrders() >= maxRestingOrders) {
                 return RejectCode.TOO_MANY_ORDERS;
             }
-            return checkLots(symbol, command.side(), command.quantityLots(), command.orderType() == OrderType.POST_ONLY);
+            return checkLots(
+                    symbol, command.side(), command.quantityLots(), command.orderType() == OrderType.POST_ONLY);
         }
 
         private static RejectCode checkOpen(NaiveSymbol symbol) {
@@ -288,7 +290,9 @@ public final class NaiveMatchingEngine implements StateMachine {
                 return RejectCode.NONE;
             }
             RejectCode price = checkPrices(symbol, command.priceTicks());
-            return price == RejectCode.NONE ? checkLots(symbol, order.side, newLeftLots(order), order.isPostOnly) : price;
+            return price == RejectCode.NONE
+                    ? checkLots(symbol, order.side, newLeftLots(order), order.isPostOnly)
+                    : price;
         }
 
         /** The command is accepted. */

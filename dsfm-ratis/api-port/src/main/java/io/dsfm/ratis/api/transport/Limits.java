@@ -34,6 +34,7 @@ public record Limits(
     private static final int JSON_BYTES_PER_INPUT_BYTE = 4;
     /** Four of the largest outputs that any group allows. */
     private static final long UNSENT_BYTES = 64 << 20;
+
     private static final Duration REQUEST = Duration.ofSeconds(20);
     private static final int GRACES_PER_REQUEST = 80;
 

@@ -167,7 +167,9 @@ final class FixAudit {
             }
             assertThat(orderIds.get(message.get(11))).as("%s", message).isEqualTo(orderId);
             if (message.has("35=9")) {
-                assertThat(open.contains(orderId)).as("open despite %s", message).isFalse();
+                assertThat(open.contains(orderId))
+                        .as("open despite %s", message)
+                        .isFalse();
                 cancelRejects.merge(orderId, 1, Integer::sum);
             } else if (message.number(151) > 0) {
                 open.add(orderId);
@@ -205,7 +207,8 @@ final class FixAudit {
         last.forEach((orderId, report) -> {
             EngineOrder order = orders.get(orderId);
             BigDecimal amount = tickSize.multiply(BigDecimal.valueOf(order.filledTicks));
-            BigDecimal average = amount.divide(BigDecimal.valueOf(Math.max(1, order.filledLots)), MathContext.DECIMAL128);
+            BigDecimal average =
+                    amount.divide(BigDecimal.valueOf(Math.max(1, order.filledLots)), MathContext.DECIMAL128);
             assertThat(average.subtract(new BigDecimal(report.get(6))).abs())
                     .as("AvgPx of %s", report)
                     .isLessThan(tickSize.movePointLeft(3));

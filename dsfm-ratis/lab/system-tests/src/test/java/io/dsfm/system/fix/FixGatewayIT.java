@@ -313,7 +313,8 @@ final class FixGatewayIT {
         FixTrader ann = trader("ann");
         ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
         String elsewhere = Files.readString(venue.settings).replace("=journal", "=other");
-        String otherPort = elsewhere.replace("=" + venue.port, "=" + FreePorts.find(1).get(0));
+        String otherPort =
+                elsewhere.replace("=" + venue.port, "=" + FreePorts.find(1).get(0));
 
         assertStops(venue.settings, 1, "another gateway is using the directory");
         assertStops(Files.writeString(directory.resolve("other.cfg"), elsewhere), 1, "Address already in use");

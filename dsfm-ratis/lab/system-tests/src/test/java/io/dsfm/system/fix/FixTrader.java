@@ -86,8 +86,8 @@ final class FixTrader extends ApplicationAdapter implements AutoCloseable {
         if (Set.of("D", "F", "G").contains(fields.get(35))) {
             message.setUtcTimeStamp(60, LocalDateTime.now(ZoneOffset.UTC), true);
         }
-        fields.byTag().forEach((tag, value) -> (HEADER.contains(tag) ? message.getHeader() : message)
-                .setString(tag, value));
+        fields.byTag()
+                .forEach((tag, value) -> (HEADER.contains(tag) ? message.getHeader() : message).setString(tag, value));
         synchronized (this) {
             sent.add(fields);
             unanswered.add(fields.get(11));
@@ -99,7 +99,9 @@ final class FixTrader extends ApplicationAdapter implements AutoCloseable {
     synchronized Fields expect(String fields) throws InterruptedException {
         await(() -> nextToTake < received.size(), fields);
         Fields next = received.get(nextToTake++);
-        assertThat(next.byTag()).as("%s got %s", name, next).containsAllEntriesOf(Fields.of(fields).byTag());
+        assertThat(next.byTag())
+                .as("%s got %s", name, next)
+                .containsAllEntriesOf(Fields.of(fields).byTag());
         return next;
     }
 
@@ -127,7 +129,9 @@ final class FixTrader extends ApplicationAdapter implements AutoCloseable {
             }
             TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
         }
-        assertThat(complaints).as("%s has rejected the gateway's messages", name).isEmpty();
+        assertThat(complaints)
+                .as("%s has rejected the gateway's messages", name)
+                .isEmpty();
     }
 
     synchronized List<Fields> sent() {

@@ -148,7 +148,8 @@ final class FixVenue implements AutoCloseable {
     }
 
     private static String session(String trader) throws NoSuchAlgorithmException {
-        byte[] hash = MessageDigest.getInstance("SHA-256").digest(password(trader).getBytes(UTF_8));
+        byte[] hash =
+                MessageDigest.getInstance("SHA-256").digest(password(trader).getBytes(UTF_8));
         return """
                 [SESSION]
                 TargetCompID=%s

@@ -59,8 +59,9 @@ final class RawTrader implements AutoCloseable {
         if (text.startsWith("35=D")) {
             message.setUtcTimeStamp(60, now);
         }
-        Fields.of(text).byTag().forEach((tag, value) -> (HEADER.contains(tag) ? message.getHeader() : message)
-                .setString(tag, value));
+        Fields.of(text)
+                .byTag()
+                .forEach((tag, value) -> (HEADER.contains(tag) ? message.getHeader() : message).setString(tag, value));
         return message;
     }
 
@@ -74,7 +75,9 @@ final class RawTrader implements AutoCloseable {
         while (!next.has(fields) && (next.has("35=0") || next.has("35=1"))) {
             next = read();
         }
-        assertThat(next.byTag()).as("%s got %s", name, next).containsAllEntriesOf(Fields.of(fields).byTag());
+        assertThat(next.byTag())
+                .as("%s got %s", name, next)
+                .containsAllEntriesOf(Fields.of(fields).byTag());
         return next;
     }
 

@@ -130,7 +130,8 @@ final class CallGuard implements SubmitGate.Guard {
         } else if (node.methodGuard().checksInputsOf(guard.caller())) {
             refusal = checkMethod(guard.caller(), Right.SUBMIT, request.input());
         }
-        boolean hasCaller = request.hasVoucher() || !node.identityOf(guard.caller()).isEmpty();
+        boolean hasCaller =
+                request.hasVoucher() || !node.identityOf(guard.caller()).isEmpty();
         return refusal == null && hasCaller ? node.refusalOfCallers() : refusal;
     }
 

@@ -240,8 +240,8 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
             if (held >= reserve) {
                 goodbye(
                         GoodbyeReason.TOO_MANY_CONNECTIONS,
-                        "too many connections of one caller, the rest are reserved for others: name=" + name
-                                + ", held=" + held + ", limits.connections=" + limit);
+                        "too many connections of one caller, the rest are reserved for others: name=" + name + ", held="
+                                + held + ", limits.connections=" + limit);
                 return false;
             }
         }

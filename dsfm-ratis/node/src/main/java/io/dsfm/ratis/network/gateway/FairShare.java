@@ -30,7 +30,8 @@ public final class FairShare {
      * @param recipient the name of the subscription's recipient, or empty. A node subscribes for the callers of its API port
      */
     public static String ownerOf(Caller subscriber, String recipient) {
-        boolean isNode = subscriber.keyOwner().isEmpty() && !subscriber.identity().isEmpty();
+        boolean isNode =
+                subscriber.keyOwner().isEmpty() && !subscriber.identity().isEmpty();
         // Without TLS, a node is anonymous, and its callers have tokens.
         boolean isForToken = subscriber.keyOwner().isEmpty() && recipient.startsWith(Tokens.PREFIX);
         if (isNode && recipient.isEmpty()) {

@@ -1,10 +1,9 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.base.machine.OutputLimit;
-import java.util.function.BooleanSupplier;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.log.Skips.Skip;
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.fault.call.CallAnswer;
 import io.dsfm.ratis.core.fault.call.CallAnswer.Standing;
 import io.dsfm.ratis.core.fault.call.CallAnswer.Trace;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

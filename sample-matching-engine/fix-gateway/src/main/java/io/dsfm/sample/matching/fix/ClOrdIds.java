@@ -39,7 +39,9 @@ final class ClOrdIds implements Serializable {
         while (uses.size() > KEPT + openOrders) {
             String oldest = uses.keySet().iterator().next();
             Use use = uses.remove(oldest);
-            if (use.order() != null && use.order().isOpen() && use.order().clOrdId.equals(oldest)) {
+            if (use.order() != null
+                    && use.order().isOpen()
+                    && use.order().clOrdId.equals(oldest)) {
                 uses.put(oldest, use);
             } else {
                 forgottenMillis = Math.max(forgottenMillis, use.transactMillis());

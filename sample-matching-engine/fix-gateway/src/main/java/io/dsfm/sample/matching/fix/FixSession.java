@@ -151,8 +151,10 @@ final class FixSession implements MessageStore {
     @Override
     public void get(int first, int last, Collection<String> messages) {
         if (first <= last) {
-            journal.read(state -> messages.addAll(
-                    state.outbox(caller).resendable.subMap(first, true, last, true).values()));
+            journal.read(state -> messages.addAll(state.outbox(caller)
+                    .resendable
+                    .subMap(first, true, last, true)
+                    .values()));
         }
     }
 

@@ -114,7 +114,8 @@ final class GroupLink {
             if (!(queryOpenOrders(caller) instanceof Answer.OpenOrders open)) {
                 throw Exit.MISCONFIGURED.halt("the group must run version 4 or later of the matching engine");
             }
-            if (!open.orders().isEmpty() && journal.read(state -> state.trader(caller).isNew())) {
+            if (!open.orders().isEmpty()
+                    && journal.read(state -> state.trader(caller).isNew())) {
                 throw Exit.INCONSISTENT.halt("a trader has open orders that are not in the journal: caller=" + caller
                         + "; start the gateway that placed them, or have an operator cancel them");
             }
@@ -227,8 +228,9 @@ final class GroupLink {
 
     private static void addEvents(StreamResult result, List<Entry.Addressed> events) {
         for (StreamResult.Event event : result.events()) {
-            for (Recipient owner :
-                    event.audience() == null ? List.<Recipient>of() : event.audience().recipients()) {
+            for (Recipient owner : event.audience() == null
+                    ? List.<Recipient>of()
+                    : event.audience().recipients()) {
                 events.add(new Entry.Addressed(owner.caller(), result.timestampNanos(), event.type(), event.payload()));
             }
         }

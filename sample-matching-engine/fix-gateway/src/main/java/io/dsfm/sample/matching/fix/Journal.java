@@ -138,7 +138,10 @@ final class Journal {
         }
         ByteBuffer record = ByteBuffer.wrap(bytes.toByteArray());
         int length = record.limit() - HEADER_BYTES;
-        stream.write(record.putInt(length).putInt(~length).putInt(checksum(record, 0, length)).array());
+        stream.write(record.putInt(length)
+                .putInt(~length)
+                .putInt(checksum(record, 0, length))
+                .array());
         return record.limit();
     }
 

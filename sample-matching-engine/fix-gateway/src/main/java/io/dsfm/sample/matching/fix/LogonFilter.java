@@ -78,7 +78,9 @@ final class LogonFilter extends IoFilterAdapter {
         if (isBound(connection)) {
             next.messageReceived(connection, masked);
         } else if (connection.isClosing() || password == null || !isAuthentic(masked, password)) {
-            refuse(connection, "unknown session or wrong password: session=" + MessageUtils.getReverseSessionID(masked));
+            refuse(
+                    connection,
+                    "unknown session or wrong password: session=" + MessageUtils.getReverseSessionID(masked));
         } else if (!isOpen.getAsBoolean()) {
             refuse(connection, "the gateway is starting or stopping");
         } else {
@@ -116,7 +118,10 @@ final class LogonFilter extends IoFilterAdapter {
     }
 
     private static void refuse(IoSession connection, String why) {
-        LOG.warn("closed a connection: {}, address={}", why.replaceAll("\\p{Cntrl}", "?"), connection.getRemoteAddress());
+        LOG.warn(
+                "closed a connection: {}, address={}",
+                why.replaceAll("\\p{Cntrl}", "?"),
+                connection.getRemoteAddress());
         connection.closeNow();
     }
 }

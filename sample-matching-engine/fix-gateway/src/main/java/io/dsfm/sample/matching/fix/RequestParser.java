@@ -170,14 +170,13 @@ record RequestParser(Map<String, Instrument> instruments) {
     }
 
     private static OrderType type(Message message) throws FieldNotFound, Unacceptable {
-        OrderType type =
-                switch (message.getChar(OrdType.FIELD)) {
-                    case OrdType.MARKET -> OrderType.MARKET;
-                    case OrdType.LIMIT -> OrderType.LIMIT;
-                    case OrdType.STOP_STOP_LOSS -> OrderType.STOP;
-                    case OrdType.STOP_LIMIT -> OrderType.STOP_LIMIT;
-                    default -> throw unsupported(message, OrdType.FIELD, "1 to 4");
-                };
+        OrderType type = switch (message.getChar(OrdType.FIELD)) {
+            case OrdType.MARKET -> OrderType.MARKET;
+            case OrdType.LIMIT -> OrderType.LIMIT;
+            case OrdType.STOP_STOP_LOSS -> OrderType.STOP;
+            case OrdType.STOP_LIMIT -> OrderType.STOP_LIMIT;
+            default -> throw unsupported(message, OrdType.FIELD, "1 to 4");
+        };
         if (!message.isSetField(ExecInst.FIELD)) {
             return type;
         }
@@ -206,7 +205,9 @@ record RequestParser(Map<String, Instrument> instruments) {
         }
         BigDecimal value = message.getDecimal(tag);
         BigDecimal max = unit.multiply(BigDecimal.valueOf(maxUnits));
-        if (value.signum() <= 0 || value.compareTo(max) > 0 || value.remainder(unit).signum() != 0) {
+        if (value.signum() <= 0
+                || value.compareTo(max) > 0
+                || value.remainder(unit).signum() != 0) {
             throw new Unacceptable(
                     tag == OrderQty.FIELD ? OrdRejReason.INCORRECT_QUANTITY : OrdRejReason.OTHER,
                     "invalid value: " + tag + "=" + message.getString(tag) + ", accepted: a positive multiple of "

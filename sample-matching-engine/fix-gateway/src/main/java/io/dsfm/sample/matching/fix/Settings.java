@@ -101,7 +101,8 @@ final class Settings {
         require(isUnique, "Caller", caller, "one session per caller");
         var unused = SubmitOptions.DEFAULT.onBehalfOf(caller); // checks the name
         String hash = setting(session, "PasswordSha256", "\\p{XDigit}{64}", "64 hex digits");
-        boolean cancels = setting(session, "CancelOnDisconnect", "[YN]", "Y or N").equals("Y");
+        boolean cancels =
+                setting(session, "CancelOnDisconnect", "[YN]", "Y or N").equals("Y");
         accounts.put(session, new Account(session, caller, HexFormat.of().parseHex(hash), cancels));
     }
 

@@ -27,7 +27,8 @@ final class State implements Serializable {
     Position position = new Position("", NO_SEQUENCE, null);
 
     /** Where the result stream resumes. */
-    record Position(String groupId, long nextSequence, @Nullable Long chainDigest) implements Serializable {}
+    record Position(
+            String groupId, long nextSequence, @Nullable Long chainDigest) implements Serializable {}
 
     Trader trader(String caller) {
         return traders.computeIfAbsent(caller, name -> new Trader(name, ids));

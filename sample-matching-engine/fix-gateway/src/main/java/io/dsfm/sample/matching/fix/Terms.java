@@ -37,6 +37,14 @@ record Terms(
 
     Terms with(long newPriceTicks, long newTotalLots) {
         return new Terms(
-                instrument, side, type, timeInForce, newPriceTicks, newTotalLots, stopTicks, displayLots, deadlineNanos);
+                instrument,
+                side,
+                type,
+                timeInForce,
+                newPriceTicks,
+                newTotalLots,
+                stopTicks,
+                displayLots,
+                deadlineNanos);
     }
 }

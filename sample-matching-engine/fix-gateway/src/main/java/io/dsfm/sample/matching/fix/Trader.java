@@ -178,7 +178,11 @@ final class Trader implements Serializable {
         Terms terms = request.terms();
         boolean keepsAccount = request.account().isEmpty() || request.account().equals(order.account);
         if (terms == null) {
-            rejectChange(request, order, CxlRejReason.OTHER, requireNonNull(request.problem()).text());
+            rejectChange(
+                    request,
+                    order,
+                    CxlRejReason.OTHER,
+                    requireNonNull(request.problem()).text());
         } else if (!request.origClOrdId().equals(order.clOrdId)) {
             rejectChange(request, order, CxlRejReason.OTHER, "OrigClOrdID must be the latest: " + order.clOrdId);
         } else if (!keepsAccount || !terms.equals(order.terms().with(terms.priceTicks(), terms.totalLots()))) {
@@ -279,7 +283,10 @@ final class Trader implements Serializable {
                 : command == CommandType.CANCEL ? Kind.CANCEL : Kind.REPLACE;
         Request request = answer(order, kind);
         if (request != null) {
-            reject(request, order, new Problem(reasonOf(rejected.code()), rejected.code().name()));
+            reject(
+                    request,
+                    order,
+                    new Problem(reasonOf(rejected.code()), rejected.code().name()));
         }
     }
 

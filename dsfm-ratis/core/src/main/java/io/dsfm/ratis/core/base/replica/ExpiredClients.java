@@ -167,7 +167,8 @@ final class ExpiredClients {
         completeThrough = wasEnabled ? in.readLong() : Long.MAX_VALUE;
         int count = wasEnabled ? in.readInt() : 0;
         if (count < 0 || count > CLIENTS_MAX) {
-            throw new IOException("corrupt table of expired clients: count=" + count + ", accepted: 0 to " + CLIENTS_MAX);
+            throw new IOException(
+                    "corrupt table of expired clients: count=" + count + ", accepted: 0 to " + CLIENTS_MAX);
         }
         for (int i = 0; i < count; i++) {
             link(new Client(in.readLong(), in.readLong(), new Owner(in.readLong(), in.readLong())));

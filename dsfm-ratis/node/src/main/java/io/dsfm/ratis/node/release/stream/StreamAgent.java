@@ -684,7 +684,8 @@ public final class StreamAgent implements Runnable {
         if (request.hasRecipient() && request.getClientsCount() > 0) {
             return "a recipient cannot filter by the sender of an input";
         }
-        boolean isOwn = request.hasRecipient() && request.getRecipient().getCaller().equals(subscriber.identity());
+        boolean isOwn =
+                request.hasRecipient() && request.getRecipient().getCaller().equals(subscriber.identity());
         if (request.getDelegated() && !isOwn) {
             return "invalid recipient of a delegated subscription: accepted: an empty one";
         }

@@ -51,8 +51,9 @@ record StreamView(
 
     /** Returns the record to send, or null if the subscriber gets nothing of it. */
     byte @Nullable [] apply(byte[] record) {
-        byte[] wanted =
-                actsFor == null ? filter.apply(record) : ResultViews.forRecipients(record, this::isShown, filter.eventTypes());
+        byte[] wanted = actsFor == null
+                ? filter.apply(record)
+                : ResultViews.forRecipients(record, this::isShown, filter.eventTypes());
         if (wanted != null && isOfRecipient()) {
             ResultCodec.setChainDigest(wanted, digest(record)); // a recipient's record is always a copy
         }

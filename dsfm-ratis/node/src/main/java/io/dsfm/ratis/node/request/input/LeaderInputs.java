@@ -94,7 +94,8 @@ public final class LeaderInputs {
         if (reached.outputBytes() == outputBytes) {
             return false;
         }
-        boolean isWanted = hasLedNewGroup || reached.declaredOutputBytes() > outputBytes || isWayBackClosed.getAsBoolean();
+        boolean isWanted =
+                hasLedNewGroup || reached.declaredOutputBytes() > outputBytes || isWayBackClosed.getAsBoolean();
         return isWanted && mayLogOutputLimit.getAsBoolean();
     }
 

@@ -69,8 +69,7 @@ final class StreamViewTest {
 
     @Test
     void anOlderClientGetsPlainEvents() {
-        StreamView view =
-                StreamView.of(Subscribe.newBuilder().addEventTypes(3).build(), Caller.ANYBODY, () -> choices);
+        StreamView view = StreamView.of(Subscribe.newBuilder().addEventTypes(3).build(), Caller.ANYBODY, () -> choices);
 
         assertThat(view.apply(record(1)))
                 .matches(ResultCodec::isWhole)

@@ -183,7 +183,8 @@ final class SubscribersTest {
             append(1);
             byte[] record = record(store.last());
 
-            if (reader.view.actsFor() == null && reader.view.filter().eventTypes().size() < 10) {
+            if (reader.view.actsFor() == null
+                    && reader.view.filter().eventTypes().size() < 10) {
                 assertThat(index.find(record).isEmpty()).isEqualTo(reader.view.apply(record) == null);
             }
             index.remove(subscription);

@@ -119,7 +119,23 @@ final class InputPathTest extends InputPathFixture {
         assertThat(path.doWork()).isFalse();
 
         mostAdvanced = new Progress(
-                1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, 0, 0, false, false, false, KeyUsage.NONE, 0, Versions.ANY,
+                1,
+                1,
+                0,
+                0,
+                0,
+                0,
+                logTime,
+                0,
+                Settings.INITIAL,
+                0,
+                0,
+                false,
+                false,
+                false,
+                KeyUsage.NONE,
+                0,
+                Versions.ANY,
                 false,
                 IdleSessions.NONE);
 

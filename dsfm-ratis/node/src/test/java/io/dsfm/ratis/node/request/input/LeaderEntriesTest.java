@@ -131,7 +131,23 @@ final class LeaderEntriesTest extends InputPathFixture {
     void noTimerFiresBeforeTheLogSaysWhichVersionRuns() {
         InputPath path = path();
         mostAdvanced = new Progress(
-                lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, 0, 0, false, false, false, KeyUsage.NONE, 0, 2,
+                lastIndex,
+                1,
+                0,
+                0,
+                0,
+                0,
+                logTime,
+                0,
+                Settings.INITIAL,
+                0,
+                0,
+                false,
+                false,
+                false,
+                KeyUsage.NONE,
+                0,
+                2,
                 false,
                 IdleSessions.NONE);
         level = null;

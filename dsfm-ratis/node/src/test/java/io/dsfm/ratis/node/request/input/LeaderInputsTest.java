@@ -49,7 +49,23 @@ final class LeaderInputsTest {
         @Override
         public Progress progress() {
             return new Progress(
-                    executedIndex, 1, 0, 0, 0, 0, deadlineNanos, 0, settings, 0, 0, false, false, false, keys, 0, 1,
+                    executedIndex,
+                    1,
+                    0,
+                    0,
+                    0,
+                    0,
+                    deadlineNanos,
+                    0,
+                    settings,
+                    0,
+                    0,
+                    false,
+                    false,
+                    false,
+                    keys,
+                    0,
+                    1,
                     false,
                     IdleSessions.NONE);
         }
