@@ -115,7 +115,8 @@ final class AccessMatrix {
     /** What a caller with only this right may learn about other callers, by whichever route. */
     static Set<Secret> visibleTo(Right right) {
         return switch (right) {
-            case SUBMIT -> secrets("");
+            // A gateway sees only what its own callers may, which are no other callers to it.
+            case SUBMIT, DELEGATE -> secrets("");
             case QUERY -> secrets("row");
             case FOLLOW -> secrets("reply event rejection");
             case INSPECT -> secrets("row request diverged_request diverged_reply caller exception idempotency_key");

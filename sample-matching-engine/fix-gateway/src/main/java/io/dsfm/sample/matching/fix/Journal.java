@@ -176,7 +176,8 @@ final class Journal {
         int start = records.position() + HEADER_BYTES;
         int length = records.getInt();
         records.position(start + length);
-        try (var objects = new ObjectInputStream(new ByteArrayInputStream(records.array(), start, length))) {
+        try (var objects = new ObjectInputStream(
+                new ByteArrayInputStream(records.array(), records.arrayOffset() + start, length))) {
             objects.setObjectInputFilter(OWN_CLASSES);
             return objects.readObject();
         } catch (IOException | ClassNotFoundException e) {
@@ -186,7 +187,7 @@ final class Journal {
 
     private static int checksum(ByteBuffer records, int offset, int length) {
         CRC32C checksum = new CRC32C();
-        checksum.update(records.array(), offset + HEADER_BYTES, length);
+        checksum.update(records.slice(offset + HEADER_BYTES, length));
         return (int) checksum.getValue();
     }
 

@@ -122,7 +122,7 @@ final class LiveSubscriptions {
     }
 
     private void route(byte[] record, long nowNanos) {
-        long workEach = 1 + record.length / BYTES_PER_WORK;
+        long workEach = 1L + record.length / BYTES_PER_WORK;
         work += workEach;
         for (Subscription member : index.find(record)) {
             if (member.hasPassed(routed + 1) || !members.contains(member)) {
