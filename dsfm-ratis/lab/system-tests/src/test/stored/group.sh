@@ -64,8 +64,9 @@ stop() {
 }
 
 # Submits the lines of standard input.
+# Usage: submit [OPTION...]
 submit() {
-    ask submit - >>"$scratch/results"
+    ask submit "$@" - >>"$scratch/results"
 }
 
 # Records what the test expects: the answers to the queries, the digest and a checksum of all results.
