@@ -32,7 +32,10 @@ import io.dsfm.ratis.support.disk.FileTree;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -303,6 +306,39 @@ final class DeployTest extends VersionedGroup {
             group.start("n1");
             activate(group, 2);
             requireAgreement(group, client);
+        }
+    }
+
+    @Test
+    void aDeployedShadowHasMetricsUntilItIsAbandoned() throws Exception {
+        try (TestGroup group = group("a", "plain").withHttp().start();
+                GroupClient client = group.client()) {
+            stage(group, "n1", jar(2, ""));
+            DeployRequest.Builder request = DeployRequest.newBuilder().setSha256(StoredJar.sha256(jar(2, "")));
+            ask(group, "n1", admin -> admin.deploy(request.setAction(DeployAction.DEPLOY_STAGE).build()));
+
+            pay(client, 3);
+
+            String labels = "{group=\"test\",node=\"n1\",variant=\"plain@deployed\"} ";
+            eventually("all is compared", () -> scrape(group).contains("dsfm_candidate_compared_total" + labels + "3.0"));
+            assertThat(scrape(group))
+                    .contains(
+                            "dsfm_candidate_intended_differences_total" + labels + "3.0",
+                            "dsfm_candidate_differences_total" + labels + "0.0",
+                            "dsfm_candidate_left_out_total" + labels + "0.0",
+                            "dsfm_candidate_behind_inputs" + labels);
+
+            ask(group, "n1", admin -> admin.deploy(request.setAction(DeployAction.DEPLOY_ABANDON).build()));
+            assertThat(scrape(group)).doesNotContain("dsfm_candidate_");
+        }
+    }
+
+    private static String scrape(TestGroup group) {
+        URI metrics = group.http("n1").resolve("/metrics");
+        try (InputStream in = metrics.toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -21,6 +21,7 @@ import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.node.request.input.InputPath;
 import io.dsfm.ratis.node.upgrade.shadow.ShadowAgent;
 import io.dsfm.ratis.node.upgrade.shadow.Shadows;
+import io.dsfm.ratis.proto.CandidateStatus;
 import io.dsfm.ratis.raft.Durability;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
@@ -56,6 +57,7 @@ public final class NodeMetrics extends MetricRegistry {
     private final Map<String, Function<Instance, Number>> perInstance = new ConcurrentHashMap<>();
     private volatile List<Instance> instances = List.of();
     private volatile Supplier<Map<String, Long>> perPeer = Map::of;
+    private volatile Supplier<Map<String, Long>> perShadow = Map::of;
 
     @Override
     public Map<String, Metric> getMetrics() {
@@ -65,6 +67,7 @@ public final class NodeMetrics extends MetricRegistry {
             perInstance.forEach((prefix, gauge) -> all.put(prefix + name, (Gauge<Number>) () -> gauge.apply(instance)));
         }
         perPeer.get().forEach((name, value) -> all.put(name, (Gauge<Long>) () -> value));
+        perShadow.get().forEach((name, value) -> all.put(name, (Gauge<Long>) () -> value));
         return all;
     }
 
@@ -123,20 +126,27 @@ public final class NodeMetrics extends MetricRegistry {
         add("idempotency.oldestMillis", () -> usage.get().oldestAgeNanos() / 1_000_000);
     }
 
-    /** Registers the shadows' metrics, whose names start with {@code candidate} for compatibility. */
+    /** Registers the metrics of whichever shadows run when they are read, since a deploy adds and removes one. */
     public void ofShadows(Shadows shadows, Execution execution) {
-        for (ShadowAgent agent : shadows.agents()) {
+        perShadow = () -> shadowValues(
+                shadows.agents(), execution.mostAdvanced().progress().sequence());
+    }
+
+    /** The names start with {@code candidate} for compatibility. */
+    private static Map<String, Long> shadowValues(List<ShadowAgent> agents, long reachedSequence) {
+        Map<String, Long> values = new HashMap<>();
+        for (ShadowAgent agent : agents) {
             String label = agent.profile().label();
-            boolean isTaken = getGauges().containsKey("candidate.compared." + label);
-            String name = isTaken ? label + "#" + shadows.agents().indexOf(agent) : label;
-            add("candidate.compared." + name, () -> agent.status().getCompared());
-            add("candidate.leftOut." + name, () -> agent.status().getLeftOut());
-            add("candidate.differences." + name, () -> agent.status().getUnintended());
-            add("candidate.intended." + name, () -> agent.status().getIntended());
-            add(
-                    "candidate.behind." + name,
-                    () -> Math.max(0, execution.mostAdvanced().progress().sequence() - agent.sequence()));
+            boolean isTaken = values.containsKey("candidate.compared." + label);
+            String name = isTaken ? label + "#" + agents.indexOf(agent) : label;
+            CandidateStatus status = agent.status();
+            values.put("candidate.compared." + name, status.getCompared());
+            values.put("candidate.leftOut." + name, status.getLeftOut());
+            values.put("candidate.differences." + name, status.getUnintended());
+            values.put("candidate.intended." + name, status.getIntended());
+            values.put("candidate.behind." + name, Math.max(0, reachedSequence - agent.sequence()));
         }
+        return values;
     }
 
     /** An instance's unique name: its label, plus its ordinal if several instances share the label. */
