@@ -18,10 +18,10 @@ final class Steps {
     private static final int ATTEMPTS = 3;
     private static final long RETRY_MILLIS = 10_000;
 
-    /** Shadows take two more JVMs on each node, so most deploys do without them. */
+    /** Shadows take another JVM on each node, so most deploys do without them. */
     private static final int ROUNDS_PER_SHADOW = 3;
 
-    private static final Duration SHADOW_LIMIT = Duration.ofSeconds(45);
+    private static final Duration SHADOW_LIMIT = Duration.ofMinutes(2);
 
     private interface Action {
         void run() throws IOException, InterruptedException;
@@ -51,22 +51,27 @@ final class Steps {
         int version = round + 2;
         Path jar = jars.build(version);
         if (round % ROUNDS_PER_SHADOW == 1) {
-            runShadows(jar);
+            deployWithShadows(version, jar);
+        } else {
+            attempt(
+                    "deploy version " + version,
+                    () -> deployment.dsfm("deploy", jar.toString(), "--activate", "--no-shadow", DEADLINE));
         }
-        attempt(
-                "deploy version " + version,
-                () -> deployment.dsfm("deploy", jar.toString(), "--activate", "--no-shadow", DEADLINE));
         Files.delete(jar);
     }
 
-    /** Shadows have a low priority, so on a busy machine they may never catch up. The version is activated anyway. */
-    private void runShadows(Path jar) throws InterruptedException {
+    /** There is only one attempt, because the shadows would keep running between attempts, and so get more time. */
+    private void deployWithShadows(int version, Path jar) throws InterruptedException {
+        String step = "deploy version " + version + " with shadows";
         try {
-            deployment.dsfm("snapshot", "--portable", DEADLINE);
-            deployment.dsfm(SHADOW_LIMIT, "deploy", jar.toString(), DEADLINE);
-            journal.note("done: compare with shadows");
+            String output = deployment.dsfm(SHADOW_LIMIT, "deploy", jar.toString(), "--activate", DEADLINE);
+            if (output.contains("no input was compared")) {
+                journal.fail(step + ": " + output);
+            } else {
+                journal.note("done: " + step);
+            }
         } catch (IOException e) {
-            journal.note("stopped waiting for the shadows: " + e.getMessage());
+            journal.fail(step + " within " + SHADOW_LIMIT.toSeconds() + " s: " + e.getMessage());
         }
     }
 
