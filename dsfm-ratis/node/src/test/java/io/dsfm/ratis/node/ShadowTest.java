@@ -3,6 +3,7 @@ package io.dsfm.ratis.node;
 import static io.dsfm.ratis.node.LedgerMachine.input;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.dsfm.ratis.application.jar.LedgerRelease;
 import io.dsfm.ratis.client.GroupClient;
@@ -42,12 +43,24 @@ final class ShadowTest {
     @TempDir
     private Path directory;
 
-    private TestGroup group(String rules, boolean isInProcess) {
+    private InstanceProfile next(String rules) {
         Path jar = LedgerRelease.make(directory.resolve("ledger-2.jar"), 2, rules);
-        InstanceProfile next = PRESENT.from(jar).named("next").asShadow();
+        return PRESENT.from(jar).named("next").asShadow();
+    }
+
+    private TestGroup group(String rules, boolean isInProcess) {
+        return group(isInProcess ? next(rules).in(SMALL) : next(rules));
+    }
+
+    /** As after a deploy, both versions share a process. */
+    private TestGroup groupWithJointHost(String rules) {
+        return group(next(rules).in(ProcessOptions.DEFAULT));
+    }
+
+    private TestGroup group(InstanceProfile next) {
         return new TestGroup(directory, "plain")
                 .with(new Arbitration("earliest", Dispute.HALT, Duration.ofSeconds(2)))
-                .configure(config -> config.withInstances(List.of(PRESENT, isInProcess ? next.in(SMALL) : next)));
+                .configure(config -> config.withInstances(List.of(PRESENT, next)));
     }
 
     private static InstanceStatus status(TestGroup group) {
@@ -173,6 +186,67 @@ final class ShadowTest {
             assertThat(differences(group).getKindsList())
                     .extracting(DifferenceKind::getDiffersIn)
                     .anyMatch(text -> text.contains("intentOf throws java.lang.AssertionError: injected"));
+        }
+    }
+
+    @Test
+    void oneThatEndsOrHangsTheProcessOfBothVersionsSkipsNothing() throws Exception {
+        try (TestGroup group = groupWithJointHost("exits hangs wrong").start();
+                GroupClient client = group.client()) {
+            submit(client, "book", 10);
+            eventually("it runs", () -> candidate(group).getCompared() == 10);
+            group.node("n1").snapshot().get();
+            submit(client, "book", 10);
+
+            submit(client, "hang", 1);
+            submit(client, "odd", 1);
+            submit(client, "exit", 1);
+            submit(client, "book", 10);
+            group.node("n1").snapshot().get(); // starting over from this one would skip inputs
+
+            eventually("all is compared", () -> candidate(group).getCompared() == 33);
+            assertThat(candidate(group).getLeftOut()).isZero();
+            assertThat(differences(group).getKindsList())
+                    .extracting(
+                            DifferenceKind::getInputs,
+                            DifferenceKind::getDiffersIn,
+                            DifferenceKind::getCount,
+                            kind -> kind.getSamples(0).getSequence())
+                    .containsExactlyInAnyOrder(
+                            tuple("hang", "its process is lost", 1L, 21L),
+                            tuple("odd", "reply", 1L, 22L),
+                            tuple("exit", "its process is lost", 1L, 23L));
+        }
+    }
+
+    /** The new version may have caused it, for example by filling the heap. */
+    @Test
+    void aProcessThatIsLostBetweenInputsCountsAgainstTheNext() throws Exception {
+        try (TestGroup group = groupWithJointHost("").start();
+                GroupClient client = group.client()) {
+            submit(client, "book", 10);
+            eventually("it runs", () -> candidate(group).getCompared() == 10);
+            ProcessHandle process = ProcessHandle.of(status(group).getProcessId()).orElseThrow();
+            process.destroyForcibly();
+            process.onExit().get();
+
+            submit(client, "book", 10);
+
+            eventually("all is compared", () -> candidate(group).getCompared() == 20);
+            assertThat(candidate(group).getUnintended()).isEqualTo(1);
+            assertThat(differences(group).getKinds(0).getSamples(0).getSequence()).isEqualTo(11);
+        }
+    }
+
+    @Test
+    void versionsThatCannotShareAProcessGetOneEach() throws Exception {
+        try (TestGroup group = groupWithJointHost("alone").start();
+                GroupClient client = group.client()) {
+            submit(client, "book", 10);
+
+            eventually("all is compared", () -> candidate(group).getCompared() == 10);
+            assertThat(candidate(group).getUnintended()).isZero();
+            assertThat(candidate(group).getTrouble()).isEmpty();
         }
     }
 

@@ -157,8 +157,11 @@ final class Host {
     }
 
     private void fail(String why) throws IOException {
-        link.send(answer.begin(MessageType.FAILED)
-                .putText(why.length() > REASON_MAX ? why.substring(0, REASON_MAX) : why));
+        link.send(answer.begin(MessageType.FAILED).putText(shortened(why)));
+    }
+
+    static String shortened(String reason) {
+        return reason.length() > REASON_MAX ? reason.substring(0, REASON_MAX) : reason;
     }
 
     private void handle(Message message) throws IOException {
@@ -241,7 +244,7 @@ final class Host {
         link.send(cause == null ? answer : answer.putText(stackTrace(cause)));
     }
 
-    private static String stackTrace(Throwable cause) {
+    static String stackTrace(Throwable cause) {
         StringWriter text = new StringWriter();
         cause.printStackTrace(new PrintWriter(text));
         return text.getBuffer().substring(0, Math.min(text.getBuffer().length(), STACK_TRACE_MAX));

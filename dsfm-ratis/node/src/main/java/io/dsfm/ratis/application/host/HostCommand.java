@@ -26,8 +26,10 @@ final class HostCommand {
             List.of("-Xlog:disable", "-Xlog:all=warning:stderr", "-XX:+DisplayVMOutputToStderr");
 
     private static final String ONE_CORE = "-XX:ActiveProcessorCount=1";
-    /** Half the JVM's default, since a shadow runs two processes. */
+    /** Half the JVM's default, since a shadow runs two versions. */
     private static final String LESS_MEMORY = "-XX:MaxRAMPercentage=12.5";
+    /** The heaps of both versions, for a process that runs both. */
+    private static final String JOINT_MEMORY = "-XX:MaxRAMPercentage=25";
 
     /**
      * On a contended core, this gives a shadow's process a third of the time of a normal thread. At 19 it would get a
@@ -43,6 +45,12 @@ final class HostCommand {
     static List<String> of(ProcessOptions options, boolean isBackground) throws IOException {
         List<String> command = new ArrayList<>(isBackground ? LOW_PRIORITY : List.of());
         command.addAll(options.command().isEmpty() ? java(options, isBackground, HostMain.class) : options.command());
+        return command;
+    }
+
+    static List<String> ofJointHost() throws IOException {
+        List<String> command = new ArrayList<>(LOW_PRIORITY);
+        command.addAll(java(ProcessOptions.of(JOINT_MEMORY), true, JointHostMain.class));
         return command;
     }
 

@@ -31,17 +31,28 @@ public final class HostMain {
     private static final long WATCH_NANOS = 100_000_000;
     private static final long CALL_WATCH_NANOS = 20_000_000;
 
+    /** The work of a host process, on the pipes from and to its node. */
+    @FunctionalInterface
+    interface Body {
+        void run(InputStream in, OutputStream out) throws IOException;
+    }
+
     private HostMain() {}
 
     /** Runs the host. There are no arguments, since the handshake says what to run. */
     public static void main(String[] arguments) {
+        serve(HostMain::run);
+    }
+
+    /** Runs the body, and halts the process when it ends. */
+    static void serve(Body body) {
         InputStream in = new FileInputStream(FileDescriptor.in);
         OutputStream out = new FileOutputStream(FileDescriptor.out);
         System.setOut(System.err);
         System.setIn(InputStream.nullInputStream());
         int status = FAILED;
         try {
-            run(in, out);
+            body.run(in, out);
         } catch (EOFException e) {
             status = NODE_EXITED;
         } catch (Throwable e) {
@@ -56,11 +67,7 @@ public final class HostMain {
         pipe.receive(message);
         Handshake handshake = Handshake.read(message);
         SharedMemory memory = handshake.memory().isEmpty() ? null : SharedMemory.open(Path.of(handshake.memory()));
-        ProcessHandle node = ProcessHandle.current().parent().orElse(null);
-        HeapGauge gauge = HeapGauge.ofThisJvm();
-        Thread watchdog = new Thread(() -> watchNode(node, memory, gauge), "node-watch");
-        watchdog.setDaemon(true);
-        watchdog.start();
+        startNodeWatch(memory);
         Link link = memory == null ? pipe : MemoryLink.ofProcess(memory, in, out);
         Host host;
         StateMachineProvider provider;
@@ -77,11 +84,7 @@ public final class HostMain {
                     message.begin(MessageType.FAILED).putText(e.getMessage() == null ? e.toString() : e.getMessage()));
             throw e;
         }
-        if (!provider.callTimeLimit().isZero()) {
-            Thread calls = new Thread(() -> watchCalls(host.watch, provider.callTimeLimit()), "call-watch");
-            calls.setDaemon(true);
-            calls.start();
-        }
+        startCallWatch(host.watch, provider.callTimeLimit());
         Map<String, String> welcome = new LinkedHashMap<>();
         welcome.put(Handshake.PROTOCOL, Integer.toString(Handshake.VERSION));
         welcome.put(Handshake.SPECIFICATION, Integer.toString(provider.specificationVersion()));
@@ -102,6 +105,22 @@ public final class HostMain {
         } finally {
             host.close();
         }
+    }
+
+    static void startCallWatch(HostWatch watch, Duration limit) {
+        if (!limit.isZero()) {
+            Thread calls = new Thread(() -> watchCalls(watch, limit), "call-watch");
+            calls.setDaemon(true);
+            calls.start();
+        }
+    }
+
+    static void startNodeWatch(@Nullable SharedMemory memory) {
+        ProcessHandle node = ProcessHandle.current().parent().orElse(null);
+        HeapGauge gauge = HeapGauge.ofThisJvm();
+        Thread watchdog = new Thread(() -> watchNode(node, memory, gauge), "node-watch");
+        watchdog.setDaemon(true);
+        watchdog.start();
     }
 
     private static void watchCalls(HostWatch watch, Duration limit) {

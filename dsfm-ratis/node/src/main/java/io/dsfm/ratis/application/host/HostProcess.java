@@ -9,6 +9,7 @@ import io.dsfm.ratis.support.thread.HangDetector;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +69,11 @@ final class HostProcess {
      * @param onEnd called by the watchdog thread when the process has exited
      */
     static HostProcess start(InstanceProfile profile, ProcessOptions options, Runnable onEnd) throws IOException {
-        Process process = new ProcessBuilder(HostCommand.of(options, profile.isShadow()))
+        return start(profile, HostCommand.of(options, profile.isShadow()), onEnd);
+    }
+
+    static HostProcess start(InstanceProfile profile, List<String> command, Runnable onEnd) throws IOException {
+        Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         HostProcess host = new HostProcess(process, profile, onEnd);
@@ -206,7 +211,7 @@ final class HostProcess {
     }
 
     /** Results wait for other instances, so only a shadow's CPU time matters. */
-    private long cpuNanos() {
+    long cpuNanos() {
         return isShadow
                 ? process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos()
                 : 0;

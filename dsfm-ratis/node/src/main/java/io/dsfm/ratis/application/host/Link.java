@@ -30,12 +30,17 @@ interface Link {
     /** Blocks for the next message. Pass the same {@code into} to every receiving call. */
     void receive(Message into) throws IOException;
 
+    /** Like {@link #receive}, but may notice the message some milliseconds late, so that the sender need not wake this side. */
+    default void poll(Message into) throws IOException {
+        receive(into);
+    }
+
     /**
      * Returns a counter that is incremented when a wait begins and when it ends. If it stays at the same odd value, the
      * other side is not responding. Any thread.
      */
     long waits();
 
-    /** Unblocks a sender after the other process has exited. Any thread. */
+    /** Unblocks a sender or a poll after the other process has exited. Any thread. */
     default void onEnded() {}
 }

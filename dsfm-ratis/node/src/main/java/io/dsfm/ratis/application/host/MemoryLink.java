@@ -19,6 +19,7 @@ final class MemoryLink implements Link {
 
     private static final int PART = MessageType.values().length + 1;
     private static final long FULL_NANOS = 20_000;
+    private static final long POLL_NANOS = 5_000_000;
 
     /** How long the node spins before it blocks: about the cost of a wake-up. */
     private static final long NODE_SPIN_NANOS = 50_000;
@@ -170,6 +171,23 @@ final class MemoryLink implements Link {
             self.sleep();
         }
         self.awake();
+        onWait();
+    }
+
+    @Override
+    public void poll(Message into) throws IOException {
+        if (tryReceive(into)) {
+            return;
+        }
+        onWait();
+        boolean wasEnded = false; // before the last attempt, which therefore saw all that the other process has sent
+        while (!tryReceive(into)) {
+            if (wasEnded) {
+                throw ended();
+            }
+            LockSupport.parkNanos(this, POLL_NANOS);
+            wasEnded = isEnded;
+        }
         onWait();
     }
 

@@ -76,8 +76,17 @@ final class Message {
     }
 
     Message putPrefixedText(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return putPrefixed(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    Message putPrefixed(byte[] bytes) {
         return putInt(bytes.length).put(bytes, 0, bytes.length);
+    }
+
+    byte[] readPrefixed() throws IOException {
+        byte[] bytes = new byte[readLength()];
+        body.get(bytes);
+        return bytes;
     }
 
     String readPrefixedText() throws IOException {

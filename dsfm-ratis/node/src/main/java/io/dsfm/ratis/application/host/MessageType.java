@@ -58,8 +58,16 @@ enum MessageType {
     OUTPUT_LIMIT(24),
     /** To DSFM's own host: read a service's tables. The response is {@link #ANSWER}. */
     TABLES(41),
+    /** To a {@link JointHost}: compare the inputs after a sequence. The response is {@link #DONE}. */
+    COMPARE_AFTER(42),
+    /** To a joint host: execute log entries. The responses are {@link #VERDICT} and {@link #EXECUTED}, then {@link #DONE}. */
+    ENTRIES(43),
     /** From DSFM's own host, if the handshake allows it: an {@link #ANSWER} that starts with the query's measurement. */
-    MEASURED_ANSWER(51);
+    MEASURED_ANSWER(51),
+    /** From a joint host: see {@link VerdictPublisher}. */
+    VERDICT(52),
+    /** From a joint host: it has executed an entry. */
+    EXECUTED(53);
 
     /** In the flags of {@link #EXECUTE} and {@link #TIMER}: the output must include the state digest. */
     static final int DIGEST_FLAG = 1;

@@ -11,12 +11,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delegates to a first state machine and mirrors every input to a second one. The second machine's outputs and
- * exceptions are visible only through {@link #last}.
+ * Delegates to a first state machine, and repeats its last call on a second one when asked to. The second machine's outputs
+ * and exceptions are visible only through {@link #mirror}.
  *
  * <p>Threading: one thread.
  */
@@ -30,21 +30,25 @@ final class PairedMachine implements StateMachine {
     private Output output;
 
     private @Nullable StateMachine second;
-    private @Nullable Execution last;
+    /** The first machine's last call, if the second one is to repeat it. */
+    private @Nullable Call last;
+
+    /** What the second machine threw in {@link #onHistoryLost}. It counts against the next call. */
+    private @Nullable Throwable eraFailure;
 
     /** Whether the last timer was a step of the first machine's background work, which is not mirrored. */
     private boolean wasStep;
 
+    /** A call of the first machine, with a null input for a timer. */
+    record Call(InputContext context, @Nullable ByteBuffer input, long timerId) {}
+
     /**
-     * The second machine's execution of an input.
+     * The second machine's execution of a call.
      *
-     * @param input the payload; null for a timer
      * @param output the encoded output; null if the machine threw
      * @param thrown the exception, or the cause of a fallback output; otherwise null
      */
     record Execution(
-            String caller,
-            @Nullable ByteBuffer input,
             byte @Nullable [] output,
             byte[] sentCalls,
             @Nullable Throwable thrown) {}
@@ -78,6 +82,7 @@ final class PairedMachine implements StateMachine {
         second = machine;
         output = newOutput();
         last = null;
+        eraFailure = null;
     }
 
     @Nullable
@@ -85,9 +90,9 @@ final class PairedMachine implements StateMachine {
         return second;
     }
 
-    /** Returns the second machine's execution of the last input, or null if it did not execute it. */
+    /** Returns the first machine's last call, or null if the second one does not take part in it. */
     @Nullable
-    Execution last() {
+    Call last() {
         return last;
     }
 
@@ -96,7 +101,7 @@ final class PairedMachine implements StateMachine {
         ByteBuffer copy = input.slice();
         first.execute(context, input, outputs);
         limitOutputAs(outputs);
-        last = mirror(context, copy, machine -> machine.execute(forSecond(context), copy.slice(), output));
+        last = second == null ? null : new Call(forSecond(context), copy, 0);
     }
 
     @Override
@@ -104,7 +109,7 @@ final class PairedMachine implements StateMachine {
         wasStep = isStep(timerId);
         first.onTimer(context, timerId, outputs);
         limitOutputAs(outputs);
-        last = wasStep ? null : mirror(null, null, machine -> machine.onTimer(forSecond(context), timerId, output));
+        last = second == null || wasStep ? null : new Call(forSecond(context), null, timerId);
     }
 
     @Override
@@ -149,22 +154,24 @@ final class PairedMachine implements StateMachine {
                 secondVersion);
     }
 
-    private @Nullable Execution mirror(
-            @Nullable InputContext sender, @Nullable ByteBuffer input, Consumer<StateMachine> call) {
-        if (second == null) {
-            return null;
-        }
-        String caller = sender == null ? "" : sender.caller();
-        if (sender == null) {
-            output.begin(false);
-        } else {
-            output.begin(sender);
+    /** Repeats the {@link #last} call on the second machine. */
+    Execution mirror(Call call) {
+        StateMachine machine = Objects.requireNonNull(second);
+        ByteBuffer input = call.input();
+        if (eraFailure != null) {
+            return new Execution(null, Output.NO_CALLS, eraFailure);
         }
         try {
-            call.accept(second);
-            return new Execution(caller, input, output.end(), output.sentCalls(), output.failure());
+            if (input == null) {
+                output.begin(false);
+                machine.onTimer(call.context(), call.timerId(), output);
+            } else {
+                output.begin(call.context());
+                machine.execute(call.context(), input.slice(), output);
+            }
+            return new Execution(output.end(), output.sentCalls(), output.failure());
         } catch (Throwable e) {
-            return new Execution(caller, input, null, Output.NO_CALLS, e);
+            return new Execution(null, Output.NO_CALLS, e);
         }
     }
 
@@ -191,7 +198,13 @@ final class PairedMachine implements StateMachine {
     @Override
     public void onHistoryLost(long idFloor) {
         first.onHistoryLost(idFloor);
-        mirror(null, null, machine -> machine.onHistoryLost(idFloor));
+        try {
+            if (second != null) {
+                second.onHistoryLost(idFloor);
+            }
+        } catch (Throwable e) {
+            eraFailure = e;
+        }
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.dsfm.ratis.application.version;
 
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.Machines;
-import io.dsfm.ratis.application.version.Findings.Compared;
+import io.dsfm.ratis.application.version.Verdicts.Call;
 import io.dsfm.ratis.core.base.key.KeyStorage;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
@@ -18,9 +18,9 @@ import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.VersionDifference;
-import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.Intent;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -49,23 +49,17 @@ public final class VersionPair implements AutoCloseable {
     private final PairedMachine machine;
     private final Replica replica;
     private final Supplier<StateMachine> later;
-    private final Findings findings;
-    private final BiConsumer<String, List<String>> newKinds;
+    private final Verdicts verdicts;
     private final LongSupplier nanoClock;
-    private RecentInputs recent = new RecentInputs(true);
     /** Inputs through this sequence were compared in an earlier run. */
     private long comparedThrough;
 
-    /** Records a lost host process. Deferred until a new one runs, since the node may just be shutting down. */
-    private Runnable lastLoss = () -> {};
-
-    private volatile boolean isRestoring;
     private boolean isStale = true;
     private long retryNanos;
     private long backoffNanos;
 
     /**
-     * Creates a pair.
+     * Creates a pair that records its findings.
      *
      * @param earlier a new machine of the baseline build; the pair closes it, and the later version's machines
      * @param later creates machines of the later version in their initial state
@@ -81,6 +75,18 @@ public final class VersionPair implements AutoCloseable {
             Findings findings,
             BiConsumer<String, List<String>> newKinds,
             LongSupplier nanoClock) {
+        this(versions, earlier, later, outputBytesMax, keys, new FindingsRecorder(findings, newKinds), nanoClock);
+    }
+
+    /** Creates a pair that only reports its verdicts. */
+    public VersionPair(
+            ComparedVersions versions,
+            StateMachine earlier,
+            Supplier<StateMachine> later,
+            int outputBytesMax,
+            KeyStorage keys,
+            Verdicts verdicts,
+            LongSupplier nanoClock) {
         this.versions = versions;
         this.intents = new DeclaredIntents(versions);
         this.machine = new PairedMachine(
@@ -91,8 +97,7 @@ public final class VersionPair implements AutoCloseable {
                 machine, versions.earlierVersion(), new NoVersionChanges(versions.earlier()), outputBytesMax, keys);
         replica.digests(StateDigests.NONE);
         this.later = later;
-        this.findings = findings;
-        this.newKinds = newKinds;
+        this.verdicts = verdicts;
         this.nanoClock = nanoClock;
         this.retryNanos = nanoClock.getAsLong();
     }
@@ -132,7 +137,7 @@ public final class VersionPair implements AutoCloseable {
         dropLater();
         isStale = true;
         comparedThrough = alreadyCompared;
-        recent = new RecentInputs(replica.sequence() == 0);
+        verdicts.onStart(replica.sequence(), alreadyCompared);
     }
 
     /**
@@ -144,13 +149,21 @@ public final class VersionPair implements AutoCloseable {
         return replica.execute(batch, this::onOutcome);
     }
 
-    public boolean isComparing() {
-        return machine.second() != null;
+    /** Like {@link #execute}, but throws if the earlier version's outputs do not match a checkpoint. */
+    public void executeReleased(InputBatch batch) throws IOException {
+        CheckpointMismatch mismatch = execute(batch);
+        if (mismatch != null) {
+            throw new IOException(
+                    "the baseline's outputs differ from the group's released results: sequence=" + mismatch.sequence());
+        }
     }
 
-    /** Whether the later version is being restored from the earlier one's state. Any thread may ask. */
-    public boolean isRestoring() {
-        return isRestoring;
+    public Comparison.Progress progress() {
+        return new Comparison.Progress(replica.lastIndex(), replica.sequence());
+    }
+
+    public boolean isComparing() {
+        return machine.second() != null;
     }
 
     private boolean isBackingOff() {
@@ -163,7 +176,7 @@ public final class VersionPair implements AutoCloseable {
         if (!isWanted || isBackingOff()) {
             return;
         }
-        isRestoring = true;
+        verdicts.onRestoring();
         StateMachine next = machine.second();
         machine.second(null);
         try {
@@ -174,22 +187,18 @@ public final class VersionPair implements AutoCloseable {
             machine.second(next);
             isStale = false;
             backoffNanos = 0;
-            findings.onRestored();
-            findings.onStalled("");
-            lastLoss.run();
-            lastLoss = () -> {};
+            verdicts.onRestored();
         } catch (StateTransfer.SourceException e) {
             throw new MachineLostException("cannot snapshot the earlier version: " + e.getMessage(), e);
         } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError | StackOverflowError e) {
             backoffNanos = Math.min(Math.max(2 * backoffNanos, RETRY_NANOS_MIN), RETRY_NANOS_MAX);
             retryNanos = nanoClock.getAsLong() + backoffNanos;
-            findings.onStalled("cannot restore the state of version " + versions.earlierVersion() + ": "
+            verdicts.onStalled("cannot restore the state of version " + versions.earlierVersion() + ": "
                     + RestoreFailure.describe(e));
         } finally {
             if (!isComparing()) {
                 Machines.close(next);
             }
-            isRestoring = false;
         }
     }
 
@@ -213,31 +222,42 @@ public final class VersionPair implements AutoCloseable {
             return;
         }
         Response answer = Objects.requireNonNull(outcome.response());
-        PairedMachine.Execution execution = machine.last();
-        if (execution == null) {
-            if (answer.sequence() > comparedThrough) {
-                findings.onSkipped(1);
-            }
+        PairedMachine.Call last = machine.last();
+        if (last == null) {
+            verdicts.onSkipped(answer.sequence());
             restoreIfStale();
             return;
         }
-        recent.add(answer.index(), answer.timestampNanos(), outcome.clientId(), execution.caller(), execution.input());
-        Compared compared = new Compared(
-                answer.sequence(), answer.timestampNanos(), outcome.clientId(), outcome.number(), execution.input());
-        Given earlier = OutputParts.read(answer.output(), replica.lastSentCalls());
+        Call call = new Call(
+                answer.index(),
+                answer.sequence(),
+                answer.timestampNanos(),
+                outcome.clientId(),
+                last.context().caller(),
+                outcome.number(),
+                last.input(),
+                answer.output(),
+                replica.lastSentCalls());
+        verdicts.onCall(call);
+        compare(call, outcome.isFallback(), machine.mirror(last));
+    }
+
+    /** Gives the verdict on a call. {@code isFallback} refers to the earlier version's output. */
+    private void compare(Call call, boolean isFallback, PairedMachine.Execution execution) {
         byte[] output = execution.output();
+        Throwable thrown = execution.thrown();
+        boolean isFix = isFallback && thrown == null;
         if (output == null) {
-            onThrown(compared, earlier, Objects.requireNonNull(execution.thrown()));
-        } else if (execution.thrown() != null && !outcome.isFallback()) {
-            findings.onFailure(compared, earlier, "it fails", execution.thrown().toString());
+            verdicts.onThrown(Objects.requireNonNull(thrown));
+            dropLater(); // so that a new machine is created
             resetLater();
+        } else if (thrown != null && !isFallback) {
+            verdicts.onFallback(thrown);
+            resetLater();
+        } else if (!Arrays.equals(output, call.output())) {
+            onDifference(call, output, execution.sentCalls(), isFix);
         } else {
-            boolean isFix = outcome.isFallback() && execution.thrown() == null;
-            if (!Arrays.equals(output, answer.output())) {
-                onDifference(compared, earlier, OutputParts.read(output, execution.sentCalls()), isFix);
-                return;
-            }
-            findings.onSame(compared, earlier);
+            verdicts.onSame();
             if (isFix) { // a timer can change the state without any output
                 resetLater();
             }
@@ -249,22 +269,16 @@ public final class VersionPair implements AutoCloseable {
         restoreIfStale();
     }
 
-    private void onThrown(Compared compared, Given earlier, Throwable thrown) {
-        if (thrown instanceof MachineLostException) {
-            String why = String.valueOf(thrown.getMessage());
-            lastLoss = () -> findings.onFailure(compared, earlier, "its process is lost", why);
-        } else {
-            findings.onFailure(compared, earlier, "it throws", thrown.toString());
-        }
-        dropLater(); // so that a new machine is created
-        resetLater();
-    }
-
-    /** Records a difference. It is a fix, and always intended, if only the earlier version failed on the input. */
-    private void onDifference(Compared compared, Given earlier, Given given, boolean isFix) {
-        byte[] input = compared.input() == null ? new byte[0] : OutputParts.bytes(compared.input());
+    /** Reports a difference. It is a fix, and always intended, if only the earlier version failed on the input. */
+    private void onDifference(Call call, byte[] output, byte[] sentCalls, boolean isFix) {
+        ByteBuffer input = call.input();
         VersionDifference difference = new VersionDifference(
-                versions.earlierVersion(), compared.input() == null, compared.number(), input, earlier, given);
+                versions.earlierVersion(),
+                input == null,
+                call.number(),
+                input == null ? new byte[0] : OutputParts.bytes(input),
+                OutputParts.read(call.output(), call.sentCalls()),
+                OutputParts.read(output, sentCalls));
         Intent intent;
         String failure = "";
         try {
@@ -273,10 +287,7 @@ public final class VersionPair implements AutoCloseable {
             intent = Intent.UNINTENDED;
             failure = "intentOf throws " + e;
         }
-        String kind = findings.onDifference(compared, earlier, given, intent, failure);
-        if (kind != null && intent == Intent.UNINTENDED) {
-            newKinds.accept(kind, recent.recording());
-        }
+        verdicts.onDifference(output, sentCalls, intent, failure);
         if (intent != Intent.INTENDED_AND_CONTAINED) {
             resetLater();
         }

@@ -97,7 +97,8 @@ public final class LedgerRelease {
 
                 Ledger() {
                     made++;
-                    if (RULES.contains("stillborn")) {
+                    boolean isSharing = System.getProperty("sun.java.command", "").contains("JointHostMain");
+                    if (RULES.contains("stillborn") || RULES.contains("alone") && isSharing) {
                         throw new IllegalStateException("injected");
                     }
                 }
@@ -118,6 +119,9 @@ public final class LedgerRelease {
                     }
                     if (RULES.contains("slow")) {
                         java.util.concurrent.locks.LockSupport.parkNanos(50_000_000);
+                    }
+                    if (RULES.contains("exits") && text.equals("exit")) {
+                        Runtime.getRuntime().halt(3);
                     }
                     while (RULES.contains("hangs") && text.equals("hang")) {
                         Thread.onSpinWait();
@@ -232,7 +236,8 @@ public final class LedgerRelease {
      *     hangs} does not return from {@code hang}, {@code greedy} runs out of memory at {@code grow}, and {@code unable}
      *     restores no snapshot. {@code slow} takes 50 ms per input. {@code any} reads the snapshots of any version, and {@code stillborn} has a constructor that
      *     throws. With {@code both}, it also executes version 1, and with {@code back} it can return to it. {@code gate FILE} restores only once that file exists.
-     *     With {@code audience}, the event of a fee has one
+     *     With {@code audience}, the event of a fee has one. {@code exits} ends its process at {@code exit}, and {@code alone} cannot be
+     *     created in a process with the other version of a shadow
      */
     public static Path make(Path jar, String rules) {
         return make(jar, 1, rules);

@@ -1,19 +1,22 @@
 package io.dsfm.ratis.node.upgrade.shadow;
 
 import io.dsfm.ratis.application.host.CounterexampleSearch;
+import io.dsfm.ratis.application.host.JointHost;
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.version.ComparedVersions;
+import io.dsfm.ratis.application.version.Comparison;
+import io.dsfm.ratis.application.version.Comparison.Progress;
 import io.dsfm.ratis.application.version.Findings;
+import io.dsfm.ratis.application.version.FindingsRecorder;
 import io.dsfm.ratis.application.version.MinimalCounterexample;
 import io.dsfm.ratis.application.version.SearchMain;
-import io.dsfm.ratis.application.version.VersionPair;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.VersionException;
-import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.LogPins;
 import io.dsfm.ratis.proto.CandidateStatus;
@@ -26,12 +29,12 @@ import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,8 @@ import org.slf4j.event.Level;
  * Runs one shadow. It executes the committed log at its own pace on both the group's version and the shadow's version,
  * and compares their outputs. It pins the log during a restore. If the log it needs was later
  * purged, it skips to the newest snapshot.
+ *
+ * <p>Both versions run in a {@link JointHost} if they can, and otherwise on {@link SeparateHosts}.
  *
  * <p>Threading: a dedicated thread; any thread may stop it and read its findings.
  *
@@ -62,6 +67,9 @@ public final class ShadowAgent {
     /** An entry that takes this long is reported as hung. State machine calls have their own, shorter timeout. */
     private static final long HANGING_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+    /** Waiting entries are passed on together, up to about this size. */
+    private static final int RUN_BYTES = 512 << 10;
+
     private final NodeConfig config;
     private final Build next;
     private final String label;
@@ -81,9 +89,11 @@ public final class ShadowAgent {
 
     private InstanceProfile baseline;
     private ComparedVersions versions;
-    private volatile @Nullable MachineFactory earlier;
-    private volatile @Nullable MachineFactory later;
-    private volatile @Nullable VersionPair running;
+    private volatile @Nullable Comparison running;
+    private volatile FindingsRecorder recorder;
+    /** Whether the versions have failed to start in one process, for example because both load a native library. */
+    private boolean needsSeparateHosts;
+
     private volatile Cursor cursor = new Cursor(0, 0, 0);
     private volatile String problem = "";
     /** The commit index at which the shadow last had nothing left to compare; -1 before that. */
@@ -137,6 +147,7 @@ public final class ShadowAgent {
                 .asShadow();
         versions = new ComparedVersions(build.provider(), build.profile().label(), version, next.provider(), label);
         findings = new Findings(versions);
+        recorder = new FindingsRecorder(findings, this::onNewKind);
     }
 
     /** Starts the shadow. The log must be readable. */
@@ -148,7 +159,10 @@ public final class ShadowAgent {
     void stop() throws InterruptedException {
         isStopped = true;
         search.stop();
-        factories().forEach(MachineFactory::close);
+        Comparison comparison = running;
+        if (comparison != null) {
+            comparison.stop();
+        }
         LockSupport.unpark(thread);
         thread.join(STOP_MILLIS);
     }
@@ -159,10 +173,6 @@ public final class ShadowAgent {
         if (file != null) {
             file.delete();
         }
-    }
-
-    private List<MachineFactory> factories() {
-        return Stream.of(earlier, later).filter(Objects::nonNull).toList();
     }
 
     private void run() {
@@ -188,7 +198,6 @@ public final class ShadowAgent {
                 }
             } finally {
                 busySinceNanos = 0;
-                dispose();
                 save();
             }
             backoffNanos = cursor.sequence() > before ? RETRY_NANOS_MIN : Math.min(2 * backoffNanos, RETRY_NANOS_MAX);
@@ -266,17 +275,6 @@ public final class ShadowAgent {
         return own.version() == next.version() && !(isSameBuild && isUpgrade);
     }
 
-    private void dispose() {
-        List<MachineFactory> used = factories();
-        if (running != null) {
-            running.replica().close(); // frees its keys
-        }
-        running = null;
-        earlier = null;
-        later = null;
-        used.forEach(MachineFactory::dispose);
-    }
-
     private void pause(long nanos) {
         long endNanos = System.nanoTime() + nanos;
         for (long left = nanos; left > 0 && !isStopped; left = endNanos - System.nanoTime()) {
@@ -286,80 +284,110 @@ public final class ShadowAgent {
 
     /** Compares entries until the shadow is stopped or something fails. */
     private void compare() throws IOException {
-        MachineFactory ofGroup = new MachineFactory(new Build(baseline, versions.earlier()), config);
-        earlier = ofGroup;
-        MachineFactory own = new MachineFactory(next, config);
-        later = own;
-        if (isStopped) {
-            return; // stop() may have run before the factories were published
-        }
-        VersionPair pair = new VersionPair(
-                versions,
-                ofGroup.create(),
-                own::create,
-                config.limits().outputBytes(),
-                store.newKeyFile(),
-                findings,
-                this::onNewKind,
-                System::nanoTime);
-        running = pair;
+        recorder = new FindingsRecorder(findings, this::onNewKind);
+        long startIndexMax = Long.MAX_VALUE;
         while (!isStopped) {
-            try (LogPins.Pin pin = feed.pins().pin()) {
-                long startNanos = System.nanoTime();
-                restore(pair);
-                compareRetained(pair, pin, startNanos);
+            boolean isJoint = !needsSeparateHosts && JointHost.canRun(baseline, next.profile());
+            try (Comparison comparison = isJoint
+                    ? new JointHost(versions, baseline, next.profile(), jointOptions(), recorder)
+                    : new SeparateHosts(versions, baseline, next.profile(), config, store, recorder)) {
+                running = comparison;
+                if (!isStopped) { // stop() may have run before the comparison was published
+                    compare(comparison, startIndexMax);
+                }
+            } catch (MachineLostException e) {
+                if (!isJoint || isStopped) {
+                    throw e;
+                }
+                onJointHostLost(e);
+                startIndexMax = cursor.index() > 0 ? cursor.index() : startIndexMax;
+            } finally {
+                running = null;
             }
         }
     }
 
-    /**
-     * Compares entries until the shadow is stopped, or the log that it needs is purged. The pin stays for as long again
-     * as both versions took to restore, so that even a shadow that keeps falling behind compares half of the time.
-     */
-    private void compareRetained(VersionPair pair, LogPins.Pin pin, long startNanos) throws IOException {
-        long restoreNanos = Long.MAX_VALUE;
-        while (!isStopped) {
-            long index = pair.replica().lastIndex();
+    private JointHost.Options jointOptions() {
+        return new JointHost.Options(
+                config.limits().outputBytes(),
+                config.arbiter().stall(),
+                store.directory().temporary());
+    }
+
+    private void onJointHostLost(MachineLostException lost) {
+        busySinceNanos = 0;
+        if (recorder.isComparing()) {
+            recorder.onLost(lost);
+            pause(RETRY_NANOS_MIN);
+        } else {
+            LOG.info("the shadow continues with one process per version, which is slower: {}", lost.getMessage());
+            needsSeparateHosts = true;
+        }
+    }
+
+    /** Starts from a snapshot up to {@code startIndexMax} if the log continues from there, so that no input is skipped. */
+    private void compare(Comparison comparison, long startIndexMax) throws IOException {
+        comparison.open();
+        for (long indexMax = startIndexMax; !isStopped; indexMax = Long.MAX_VALUE) {
+            try (LogPins.Pin pin = feed.pins().pin()) {
+                RestorePin restorePin = new RestorePin(pin, System.nanoTime());
+                compareRetained(comparison, restore(comparison, indexMax), restorePin);
+            }
+        }
+    }
+
+    /** Compares the entries after {@code restoredIndex} until the shadow is stopped, or the log that it needs is purged. */
+    private void compareRetained(Comparison comparison, long restoredIndex, RestorePin pin) throws IOException {
+        for (long index = restoredIndex; !isStopped; ) {
             pin.moveTo(index);
             long decided = finalIndex.getAsLong();
-            InputBatch batch;
+            List<InputBatch> entries;
             try {
-                batch = index < decided ? feed.read(index, decided) : null;
+                entries = readRun(index, decided);
             } catch (IOException e) {
                 if (store.latestIndex() > index) {
                     return;
                 }
                 throw e;
             }
-            if (batch == null) {
+            if (entries.isEmpty()) {
                 caughtUpIndex = decided;
-                if (pair.isComparing()) {
-                    pin.close();
-                }
+                pin.onCaughtUp(recorder.isComparing());
                 LockSupport.parkNanos(this, POLL_NANOS);
             } else {
-                compare(pair, batch);
-                long elapsedNanos = System.nanoTime() - startNanos;
-                restoreNanos = pair.isComparing() ? Math.min(restoreNanos, elapsedNanos) : restoreNanos;
-                if (elapsedNanos / 2 > restoreNanos) {
-                    pin.close();
-                }
+                busySinceNanos = System.nanoTime();
+                comparison.execute(entries, progress -> {
+                    onExecuted(progress, comparison.heapPercent());
+                    pin.onExecuted(recorder.isComparing(), System.nanoTime());
+                });
+                busySinceNanos = 0;
+                index = cursor.index();
             }
         }
     }
 
-    private void compare(VersionPair pair, InputBatch batch) throws IOException {
-        busySinceNanos = System.nanoTime();
-        CheckpointMismatch mismatch = pair.execute(batch);
-        busySinceNanos = 0;
-        MachineFactory own = later;
-        cursor = new Cursor(batch.index(), pair.replica().sequence(), own == null ? 0 : own.heapPercent());
-        problem = "";
-        if (mismatch != null) {
-            throw new IOException(
-                    "the baseline's outputs differ from the group's released results: sequence=" + mismatch.sequence());
+    /** Reads the entries after {@code executedIndex}, up to {@code decidedIndex} and {@link #RUN_BYTES}. */
+    private List<InputBatch> readRun(long executedIndex, long decidedIndex) throws IOException {
+        List<InputBatch> entries = new ArrayList<>();
+        long index = executedIndex;
+        for (long bytes = 0; index < decidedIndex && bytes < RUN_BYTES; ) {
+            InputBatch entry = feed.read(index, decidedIndex);
+            if (entry == null) {
+                break;
+            }
+            entries.add(entry);
+            index = entry.index();
+            bytes += entry.bytes().length;
         }
-        long sinceSaved = System.nanoTime() - savedNanos;
+        return entries;
+    }
+
+    private void onExecuted(Progress progress, int heapPercent) {
+        long nowNanos = System.nanoTime();
+        busySinceNanos = nowNanos;
+        cursor = new Cursor(progress.index(), progress.sequence(), heapPercent);
+        problem = "";
+        long sinceSaved = nowNanos - savedNanos;
         if (sinceSaved > SAVE_NANOS
                 || sinceSaved > SAVE_DIFFERENCE_NANOS && findings.unintended() > saved.getUnintended()) {
             save();
@@ -374,18 +402,23 @@ public final class ShadowAgent {
         search.offer(request, found -> current.onCounterexample(kind, found));
     }
 
-    private void restore(VersionPair pair) throws IOException {
-        SnapshotName newest = store.newestThrough(feed.committed().index());
-        if (newest != null) {
-            SnapshotFile.read(newest.file(), store.identity(), pair.replica()::restoreSnapshot);
+    /** Restores the baseline, and returns the index of its last entry. */
+    private long restore(Comparison comparison, long indexMax) throws IOException {
+        long committedIndex = feed.committed().index();
+        SnapshotName snapshot = store.newestThrough(Math.min(indexMax, committedIndex));
+        if (indexMax < committedIndex && !feed.continuesFrom(snapshot == null ? 0 : snapshot.index())) {
+            snapshot = store.newestThrough(committedIndex);
         }
-        long comparedThrough = cursor.sequence();
-        long restored = pair.replica().sequence();
-        if (restored > comparedThrough) {
-            findings.onSkipped(comparedThrough == 0 ? 0 : restored - comparedThrough);
-            cursor = new Cursor(pair.replica().lastIndex(), restored, 0); // the log may end at the snapshot
+        if (snapshot != null) {
+            SnapshotFile.read(snapshot.file(), store.identity(), comparison::restoreSnapshot);
         }
-        pair.onRestored(comparedThrough);
+        long comparedThrough = Math.max(cursor.sequence(), recorder.sequence());
+        Progress restored = comparison.start(comparedThrough);
+        if (restored.sequence() > comparedThrough) {
+            findings.onSkipped(comparedThrough == 0 ? 0 : restored.sequence() - comparedThrough);
+            cursor = new Cursor(restored.index(), restored.sequence(), 0); // the log may end at the snapshot
+        }
+        return restored.index();
     }
 
     public InstanceProfile profile() {
@@ -426,13 +459,13 @@ public final class ShadowAgent {
 
     InstanceStatus describe(int ordinal, long reachedSequence) {
         CandidateStatus status = status();
-        MachineFactory machines = later;
+        Comparison comparison = running;
         return InstanceStatus.newBuilder()
                 .setOrdinal(ordinal)
                 .setVariant(next.profile().variant())
                 .setName(label)
                 .setSpecificationVersion(next.version())
-                .setProcessId(machines == null ? 0 : machines.processId())
+                .setProcessId(comparison == null ? 0 : comparison.processId())
                 .setState(stateText(status))
                 .setAppliedIndex(index())
                 .setSequence(sequence())
@@ -443,14 +476,13 @@ public final class ShadowAgent {
 
     public CandidateStatus status() {
         VersionComparison found = findings.report();
+        Comparison comparison = running;
         return CandidateStatus.newBuilder()
                 .setCompared(found.getCompared())
                 .setLeftOut(found.getLeftOut())
                 .setUnintended(found.getUnintended())
                 .setIntended(found.getIntended())
-                .setProcessorMillis(factories().stream()
-                        .mapToLong(MachineFactory::cpuMillis)
-                        .sum())
+                .setProcessorMillis(comparison == null ? 0 : comparison.cpuMillis())
                 .setHeapPercent(cursor.heapPercent())
                 .setTrouble(problem(found))
                 .build();
@@ -464,8 +496,7 @@ public final class ShadowAgent {
     private String problem(VersionComparison found) {
         long since = busySinceNanos;
         if (since != 0 && System.nanoTime() - since > HANGING_NANOS) {
-            VersionPair pair = running;
-            return pair != null && pair.isRestoring()
+            return recorder.isRestoring()
                     ? "still restoring the state after " + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - since)
                             + " minutes"
                     : "stuck on one input: the text format or 'intentOf' may be hanging";
