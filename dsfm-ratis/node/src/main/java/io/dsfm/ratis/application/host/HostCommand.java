@@ -28,8 +28,12 @@ final class HostCommand {
     private static final String ONE_CORE = "-XX:ActiveProcessorCount=1";
     /** Half the JVM's default, since a shadow runs two versions. */
     private static final String LESS_MEMORY = "-XX:MaxRAMPercentage=12.5";
-    /** The heaps of both versions, for a process that runs both. */
-    private static final String JOINT_MEMORY = "-XX:MaxRAMPercentage=25";
+    /**
+     * A process with both versions of a shadow gets both heaps. It inlines as little as a node on few cores, because compiling
+     * otherwise takes more of its time than comparing the first few hundred thousand inputs.
+     */
+    private static final ProcessOptions JOINT =
+            ProcessOptions.of("-XX:MaxRAMPercentage=25", "-XX:InlineSmallCode=500", "-XX:FreqInlineSize=100");
 
     /**
      * On a contended core, this gives a shadow's process a third of the time of a normal thread. At 19 it would get a
@@ -50,7 +54,7 @@ final class HostCommand {
 
     static List<String> ofJointHost() throws IOException {
         List<String> command = new ArrayList<>(LOW_PRIORITY);
-        command.addAll(java(ProcessOptions.of(JOINT_MEMORY), true, JointHostMain.class));
+        command.addAll(java(JOINT, true, JointHostMain.class));
         return command;
     }
 
