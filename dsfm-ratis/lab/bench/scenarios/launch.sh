@@ -1,8 +1,18 @@
 # shellcheck shell=bash
-# Sourced by ledger/run.sh and variants/run.sh. Builds the scenarios, and provides `scratch` and `launch`.
+# Sourced by compare/run.sh, ledger/run.sh and variants/run.sh. Builds the scenarios, and provides `scratch` and `launch`.
 
 module=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
-"$module/../../../../.mvn/build" dsfm-ratis/lab/bench/scenarios -Pscenarios
+root=${module%/dsfm-ratis/lab/bench/scenarios}
+
+# Whether the class path is complete, and newer than all sources.
+is_built() {
+    local stamp=$module/target/class-path jars
+    [[ -f $stamp ]] && IFS=: read -r -a jars <<<"$(<"$stamp")" && ls "${jars[@]}" >/dev/null 2>&1 &&
+        [[ -z $(find "$root/pom.xml" "$root/dsfm-ratis" "$root/dsfm-statemachine-api" -name target -prune -o \
+            \( -name pom.xml -o -path '*/src/main/*' \) -newer "$stamp" -print -quit) ]]
+}
+
+is_built || "$root/.mvn/build" dsfm-ratis/lab/bench/scenarios -Pscenarios
 
 scratch=$(mktemp -d "$module/target/run.XXXXXX") # not in /tmp, which may be in memory
 trap 'rm -rf "$scratch"' EXIT

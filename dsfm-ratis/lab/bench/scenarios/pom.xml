@@ -13,7 +13,7 @@
 
     <artifactId>dsfm-bench-scenarios</artifactId>
     <name>Benchmark scenarios</name>
-    <description>The ledger scenarios and the variant race.</description>
+    <description>The comparison of releases, the ledger scenarios and the variant race.</description>
 
     <properties>
         <java.module.name>io.dsfm.bench.scenarios</java.module.name>

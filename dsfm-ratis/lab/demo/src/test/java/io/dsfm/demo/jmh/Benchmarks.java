@@ -28,6 +28,7 @@ public final class Benchmarks {
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .parent(given)
                 .jvmArgsPrepend(JVM)
+                .exclude(FlowBenchmark.class.getName()) // it needs a file, and the comparison of releases runs it
                 .shouldFailOnError(true)
                 .forks(given.getForkCount().orElse(1))
                 .warmupIterations(given.getWarmupIterations().orElse(3))

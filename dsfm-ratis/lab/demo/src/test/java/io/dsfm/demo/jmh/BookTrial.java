@@ -51,7 +51,7 @@ public class BookTrial {
         }
     }
 
-    private static MeasuredBook book(String name) {
+    static MeasuredBook book(String name) {
         return switch (name) {
             case "direct" -> ExchangeCoreBook.direct(Workload.MOST);
             case "ladder-book" -> new BareVariant("ladder", Workload.MOST);

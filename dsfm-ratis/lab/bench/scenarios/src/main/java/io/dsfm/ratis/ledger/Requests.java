@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
 /** The same requests in the encoding of each ledger. */
-enum Requests {
+public enum Requests {
     TABLES {
         @Override
-        byte[] open() {
+        public byte[] open() {
             OpenRequest request = OpenRequest.newBuilder()
                     .setAccounts(ACCOUNTS_PER_OPEN)
                     .setCents(OPENING_CENTS)
@@ -30,7 +30,7 @@ enum Requests {
     },
     SPI {
         @Override
-        byte[] open() {
+        public byte[] open() {
             return ByteBuffer.allocate(SpiLedger.OPEN_BYTES)
                     .put(SpiLedger.OPEN)
                     .putInt(ACCOUNTS_PER_OPEN)
@@ -49,7 +49,7 @@ enum Requests {
         }
     };
 
-    static final int ACCOUNTS_PER_OPEN = 1_000;
+    public static final int ACCOUNTS_PER_OPEN = 1_000;
 
     /** Enough that no transfer is rejected. */
     static final long OPENING_CENTS = 1_000_000_000;
@@ -61,11 +61,11 @@ enum Requests {
         return ((accounts - 1) / ACCOUNTS_PER_OPEN + 1) * ACCOUNTS_PER_OPEN;
     }
 
-    abstract byte[] open();
+    public abstract byte[] open();
 
     abstract byte[] transfer(long from, long to, long cents);
 
-    byte[] randomTransfer(SplittableRandom random, int accounts) {
+    public byte[] randomTransfer(SplittableRandom random, int accounts) {
         return encode(randomRequest(random, accounts));
     }
 

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * The numbered processes of servers that {@code LocalCluster} cannot start: other systems, and hosts of several shards. They are killed
- * by {@link #close}, or when this JVM shuts down.
+ * The numbered processes of servers that {@code LocalCluster} cannot start: other systems, other builds, and hosts of several shards.
+ * They are killed by {@link #close}, or when this JVM shuts down.
  *
  * <p>Threading: one thread launches; any thread may read the process ids or close.
  */
