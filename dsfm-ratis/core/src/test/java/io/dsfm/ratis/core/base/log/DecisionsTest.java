@@ -26,7 +26,7 @@ final class DecisionsTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"FAIL_CALL", "SKIP_CALL", "VOID"})
+            names = {"FAIL_CALL", "SKIP_CALL", "LIFT_OUTPUT_LIMIT", "VOID"})
     void aDecisionAboutADisputeIsReadAsWrittenAndOnlyAHaltHalts(DecisionKind kind) {
         Input.Decision decision = new Input.Decision(kind, 5, -7);
         byte[] bytes = entry(9, decision).bytes();
@@ -60,7 +60,7 @@ final class DecisionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"FAIL_CALL", "SKIP_CALL", "VOID"})
+    @EnumSource(names = {"FAIL_CALL", "SKIP_CALL", "LIFT_OUTPUT_LIMIT", "VOID"})
     void noOtherDecisionEndsAHalt(DecisionKind kind) {
         assertThat(Decisions.NONE
                         .with(8, HALT)
