@@ -226,7 +226,8 @@ final class ShadowTest {
                 GroupClient client = group.client()) {
             submit(client, "book", 10);
             eventually("it runs", () -> candidate(group).getCompared() == 10);
-            ProcessHandle process = ProcessHandle.of(status(group).getProcessId()).orElseThrow();
+            ProcessHandle process =
+                    ProcessHandle.of(status(group).getProcessId()).orElseThrow();
             process.destroyForcibly();
             process.onExit().get();
 
@@ -234,7 +235,8 @@ final class ShadowTest {
 
             eventually("all is compared", () -> candidate(group).getCompared() == 20);
             assertThat(candidate(group).getUnintended()).isEqualTo(1);
-            assertThat(differences(group).getKinds(0).getSamples(0).getSequence()).isEqualTo(11);
+            assertThat(differences(group).getKinds(0).getSamples(0).getSequence())
+                    .isEqualTo(11);
         }
     }
 

@@ -315,12 +315,17 @@ final class DeployTest extends VersionedGroup {
                 GroupClient client = group.client()) {
             stage(group, "n1", jar(2, ""));
             DeployRequest.Builder request = DeployRequest.newBuilder().setSha256(StoredJar.sha256(jar(2, "")));
-            ask(group, "n1", admin -> admin.deploy(request.setAction(DeployAction.DEPLOY_STAGE).build()));
+            ask(
+                    group,
+                    "n1",
+                    admin -> admin.deploy(
+                            request.setAction(DeployAction.DEPLOY_STAGE).build()));
 
             pay(client, 3);
 
             String labels = "{group=\"test\",node=\"n1\",variant=\"plain@deployed\"} ";
-            eventually("all is compared", () -> scrape(group).contains("dsfm_candidate_compared_total" + labels + "3.0"));
+            eventually(
+                    "all is compared", () -> scrape(group).contains("dsfm_candidate_compared_total" + labels + "3.0"));
             assertThat(scrape(group))
                     .contains(
                             "dsfm_candidate_intended_differences_total" + labels + "3.0",
@@ -328,7 +333,11 @@ final class DeployTest extends VersionedGroup {
                             "dsfm_candidate_left_out_total" + labels + "0.0",
                             "dsfm_candidate_behind_inputs" + labels);
 
-            ask(group, "n1", admin -> admin.deploy(request.setAction(DeployAction.DEPLOY_ABANDON).build()));
+            ask(
+                    group,
+                    "n1",
+                    admin -> admin.deploy(
+                            request.setAction(DeployAction.DEPLOY_ABANDON).build()));
             assertThat(scrape(group)).doesNotContain("dsfm_candidate_");
         }
     }

@@ -69,7 +69,8 @@ public final class JointHostMain {
         int earlierVersion = message.body().getInt();
         int laterVersion = message.body().getInt();
         Path keyDirectory = Path.of(message.readText());
-        ComparedVersions versions = new ComparedVersions(find(earlier), "earlier", earlierVersion, find(later), "later");
+        ComparedVersions versions =
+                new ComparedVersions(find(earlier), "earlier", earlierVersion, find(later), "later");
         if (versions.later().specificationVersion() != laterVersion) {
             throw new IOException("the jar implements another specification version: version="
                     + versions.later().specificationVersion() + ", accepted: " + laterVersion);

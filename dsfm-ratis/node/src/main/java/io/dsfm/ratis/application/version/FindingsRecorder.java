@@ -106,7 +106,8 @@ public final class FindingsRecorder implements Verdicts {
     @Override
     public void onDifference(byte[] output, byte[] sentCalls, Intent intent, String failure) {
         settle((compared, earlier) -> {
-            String kind = findings.onDifference(compared, earlier, OutputParts.read(output, sentCalls), intent, failure);
+            String kind =
+                    findings.onDifference(compared, earlier, OutputParts.read(output, sentCalls), intent, failure);
             if (kind != null && intent == Intent.UNINTENDED) {
                 newKinds.accept(kind, recent.recording());
             }

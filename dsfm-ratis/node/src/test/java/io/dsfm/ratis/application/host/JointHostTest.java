@@ -59,7 +59,8 @@ final class JointHostTest {
     static void makeReleases() throws IOException {
         Path earlier = LedgerRelease.make(directory.resolve("1.jar"), "");
         Path later = LedgerRelease.make(directory.resolve("2.jar"), 2, "wrong throws");
-        InstanceProfile plain = InstanceProfile.of("plain").in(ProcessOptions.DEFAULT).asShadow();
+        InstanceProfile plain =
+                InstanceProfile.of("plain").in(ProcessOptions.DEFAULT).asShadow();
         baseline = plain.from(earlier);
         shadow = plain.from(later);
         versions = new ComparedVersions(
@@ -68,7 +69,8 @@ final class JointHostTest {
 
     private JointHost host() throws IOException {
         JointHost.Options options = new JointHost.Options(OUTPUT_BYTES, Duration.ofMinutes(1), directory);
-        JointHost host = new JointHost(versions, baseline, shadow, options, new FindingsRecorder(findings, newKinds::put));
+        JointHost host =
+                new JointHost(versions, baseline, shadow, options, new FindingsRecorder(findings, newKinds::put));
         host.open();
         host.start(0);
         return host;
@@ -84,7 +86,17 @@ final class JointHostTest {
         String caller = number % 2 == 0 ? "" : "caller " + number;
         append(
                 new Input.Submit(
-                        CLIENT, 1, number, number - 1, false, 0, text.length(), ReleaseLevel.LOCAL, Owner.NONE, null, caller),
+                        CLIENT,
+                        1,
+                        number,
+                        number - 1,
+                        false,
+                        0,
+                        text.length(),
+                        ReleaseLevel.LOCAL,
+                        Owner.NONE,
+                        null,
+                        caller),
                 text);
     }
 
@@ -137,7 +149,9 @@ final class JointHostTest {
 
         VersionComparison found = findings.report();
         assertThat(executed).hasSameSizeAs(log).endsWith(new Progress(log.size(), found.getCompared()));
-        assertThat(found.getInputsList()).extracting(KindCount::getKind).contains("timer", "odd", "throw", "new", "old");
+        assertThat(found.getInputsList())
+                .extracting(KindCount::getKind)
+                .contains("timer", "odd", "throw", "new", "old");
         assertThat(withoutFailureTexts(found)).isEqualTo(withoutFailureTexts(expected.report()));
         assertThat(found.getKindsList())
                 .filteredOn(kind -> kind.getDiffersIn().matches("it (throws|fails)"))

@@ -136,7 +136,8 @@ final class Loads implements AutoCloseable {
     private Figures shadow() throws IOException, InterruptedException {
         String jar = turn.build().home().resolve("ledger-2.jar").toString();
         String config = group.configFile(0).toString();
-        SupervisedProcess deploy = turn.start("deploy", turn.build().command(Map.of(), "deploy", "--config", config, jar));
+        SupervisedProcess deploy =
+                turn.start("deploy", turn.build().command(Map.of(), "deploy", "--config", config, jar));
         try {
             awaitShadows(deploy);
             List<Long> before = compared();

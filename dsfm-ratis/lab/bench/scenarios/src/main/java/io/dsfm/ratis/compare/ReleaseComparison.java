@@ -52,7 +52,8 @@ public final class ReleaseComparison extends ScenarioCommand implements IExitCod
             names = "--baseline",
             paramLabel = "BUILD",
             split = ",",
-            description = "Releases, commits, or directories of checkouts or distributions (default: the last release).")
+            description =
+                    "Releases, commits, or directories of checkouts or distributions (default: the last release).")
     List<String> baselines = new ArrayList<>();
 
     @Option(names = "--rounds", paramLabel = "N", description = "Turns of each build (default: 3; with --quick: 1).")

@@ -52,17 +52,24 @@ record Row(Workload workload, String title, Better better, Function<Results, Spr
     }
 
     private static Row millis(Workload workload, String title, String micros) {
-        return new Row(workload, title, Better.LOWER, build -> build.of(workload.toString())
-                .millis(micros));
+        return new Row(
+                workload,
+                title,
+                Better.LOWER,
+                build -> build.of(workload.toString()).millis(micros));
     }
 
     private static Row majorityOverEarliest(String title, String figure) {
-        return new Row(Workload.MAJORITY, title, Better.NEITHER, build -> spread(build, Workload.MAJORITY, figure)
-                .dividedBy(spread(build, Workload.SINGLE, figure)));
+        return new Row(
+                Workload.MAJORITY,
+                title,
+                Better.NEITHER,
+                build -> spread(build, Workload.MAJORITY, figure).dividedBy(spread(build, Workload.SINGLE, figure)));
     }
 
     private static Spread ladderOverDirect(Results build) {
-        return spread(build, Workload.ENGINE, Programs.DIRECT).dividedBy(spread(build, Workload.ENGINE, Programs.LADDER));
+        return spread(build, Workload.ENGINE, Programs.DIRECT)
+                .dividedBy(spread(build, Workload.ENGINE, Programs.LADDER));
     }
 
     private static Spread spread(Results build, Workload workload, String figure) {

@@ -54,7 +54,13 @@ final class SeparateHosts implements Comparison {
     @Override
     public void open() {
         pair = new VersionPair(
-                versions, earlier.create(), later::create, outputBytesMax, store.newKeyFile(), verdicts, System::nanoTime);
+                versions,
+                earlier.create(),
+                later::create,
+                outputBytesMax,
+                store.newKeyFile(),
+                verdicts,
+                System::nanoTime);
     }
 
     private VersionPair pair() {
