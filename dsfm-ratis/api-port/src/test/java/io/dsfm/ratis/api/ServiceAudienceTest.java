@@ -139,7 +139,7 @@ final class ServiceAudienceTest {
             greedy.get().next(SubscribeResponse.parser());
         }
         for (int i = 0; i < 1_000; i++) {
-            greedy.get();
+            var unused = greedy.get();
         }
         assertThat(greedy.get().end()).startsWith("RESOURCE_EXHAUSTED");
         assertThat(texts(firstEvents(node, "eve", own()))).containsExactly("news");
