@@ -77,7 +77,7 @@ final class JointHostTest {
     }
 
     private void append(Input input, String payload) {
-        long index = log.size() + 1;
+        long index = log.size() + 1L;
         log.add(InputBatch.of(1, index, index * 1_000_000, List.of(input), payload.getBytes(StandardCharsets.UTF_8)));
     }
 
