@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.NodeProcess;
+import io.dsfm.sample.matching.domain.CancelFor;
 import io.dsfm.sample.matching.domain.Event;
+import io.dsfm.sample.matching.domain.Limits;
+import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.SetState;
 import io.dsfm.sample.matching.domain.SymbolState;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class FixGatewayIT {
 
-    private static final int MAX_TESTS = 20;
+    private static final int MAX_TESTS = 24;
 
     @TempDir
     private static Path directory;
@@ -47,7 +47,7 @@ final class FixGatewayIT {
     static void start() throws Exception {
         List<String> traders = IntStream.rangeClosed(1, MAX_TESTS)
                 .boxed()
-                .flatMap(test -> Stream.of("ann" + test, "bob" + test, "cod" + test))
+                .flatMap(test -> Stream.of("ann" + test, "bob" + test, "cod" + test, "barred" + test))
                 .toList();
         venue = new FixVenue(directory, traders, MAX_TESTS, "0.01");
     }
@@ -112,34 +112,105 @@ final class FixGatewayIT {
     }
 
     @Test
-    void reportsTriggersExpiriesAndUnsolicitedCancels() throws Exception {
+    void reportsUnsolicitedCancels() throws Exception {
         FixTrader ann = trader("ann");
-        FixTrader bob = trader("bob");
         ann.ask("35=D 11=ioc 38=5 40=2 44=10 59=3" + buy, "150=0");
         ann.expect("150=4 39=4 11=ioc 151=0 58=IMMEDIATE_OR_CANCEL");
-        bob.ask("35=D 11=iceberg 38=50 40=2 44=10 111=2" + sell, "150=0");
-        ann.ask("35=D 11=post 38=1 40=2 44=10 18=6" + buy, "150=8 58=WOULD_TRADE");
-        ann.ask("35=D 11=stop 38=7 40=4 44=10 99=10" + buy, "150=0 99=10");
-        ann.ask("35=D 11=first 38=1 40=2 44=10" + buy, "150=0");
-        ann.expect("150=F 11=first");
-        ann.expect("150=D 11=stop 39=0 58=triggered");
-        ann.expect("150=F 11=stop 32=7 39=2");
+        long orderId = ann.ask("35=D 11=a 38=5 40=2 44=10" + buy, "150=0").number(37);
+        ann.ask("35=D 11=b 38=5 40=2 44=10" + buy, "150=0");
 
-        String soon = DateTimeFormatter.ofPattern("yyyyMMdd-HH:mm:ss")
-                .format(LocalDateTime.now(ZoneOffset.UTC).plusSeconds(4));
-        ann.ask("35=D 11=gtd 38=1 40=2 44=9 59=6 126=" + soon + buy, "150=0");
-        ann.expect("150=C 39=C 11=gtd 151=0");
+        venue.operate(new CancelFor(new OrderKey(venue.traderId("ann" + number), orderId)));
+        ann.expect("150=4 39=4 11=a 151=0 58=OPERATOR");
         venue.operate(new SetState(number, SymbolState.CLOSED));
-        bob.expect("150=F 32=1");
-        bob.expect("150=F 32=7");
-        bob.expect("150=4 39=4 11=iceberg 14=8 58=SYMBOL_CLOSED");
+        ann.expect("150=4 39=4 11=b 151=0 58=SYMBOL_CLOSED");
         ann.ask("35=D 11=late 38=1 40=2 44=9" + buy, "150=8 103=2");
+    }
+
+    @Test
+    void reportsTheLargestSweepAndAMassCancelOfSeveralInputs() throws Exception {
+        int swept = Limits.MAX_VISITS_PER_ORDER;
+        int orders = swept + Limits.MAX_CANCELS_PER_INPUT + 1;
+        FixTrader cod = trader("cod");
+        for (int order = 0; order < orders; order++) {
+            cod.send("35=D 11=" + order + " 38=1 40=2 44=10" + sell);
+        }
+        for (int order = 0; order < orders; order++) {
+            cod.expect("150=0 11=" + order);
+        }
+
+        FixTrader ann = trader("ann");
+        ann.ask("35=D 11=a 40=1 38=" + orders + buy, "150=0");
+        for (int order = 0; order < swept; order++) {
+            ann.expect("150=F 32=1 14=" + (order + 1));
+            cod.expect("150=F 39=2 11=" + order);
+        }
+        ann.expect("150=4 151=0 58=FILL_LIMIT 14=" + swept);
+        cod.ask("35=H 11=0" + sell, "150=I 39=2");
+
+        cod.close();
+        FixTrader again = trader("cod", "ResetOnLogon=Y");
+        again.send("35=D 11=later 38=1 40=2 44=10" + sell);
+        again.awaitUnanswered(0);
+        assertThat(again.received())
+                .filteredOn(report -> report.has("150=4 58=MASS_CANCEL"))
+                .hasSize(orders - swept);
+        assertThat(again.received()).last().matches(report -> report.has("150=0 11=later"));
+    }
+
+    @Test
+    void acceptsFieldsThatDoNotChangeAnOrder() throws Exception {
+        String usual = " 1=desk 15=USD 21=3 22=4 48=US0378331005 100=XNAS 167=CS 207=XNAS 528=A 58=note";
+        RawTrader ann = raw("ann").logOn(30);
+
+        ann.sendWithGroup(
+                "35=D 11=a 38=10.0 40=2 44=10.500" + usual + buy, 453, "2 448=x 447=D 452=1 448=y 447=D 452=3");
+        ann.expect("150=0 11=a 38=10 44=10.5");
+        ann.send("35=G 11=b 41=a 38=9 40=2 44=10 59=0 60=20200101-00:00:00.123456" + usual + buy);
+        ann.expect("150=5 11=b 151=9");
+        ann.send("35=D 11=c 38=1 40=1 44=0 60=20200101-00:00:00.123456789 354=2 355=ok" + buy);
+        ann.expect("150=0 11=c");
+    }
+
+    @Test
+    void aTraderWithoutPermissionStopsNobody() throws Exception {
+        trader("barred").ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=8 39=8 103=99");
+
+        trader("ann").ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
+    }
+
+    @Test
+    void doesNotStartIfItCouldNotSeeTheFillsOfAnOpenOrder() throws Exception {
+        trader("ann").ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
+        venue.gateway().kill();
+        String narrow = Files.readString(venue.settings).replaceAll("(?m)/gateway(\\.\\w+)$", "/narrow$1");
+
+        assertStops(Files.writeString(directory.resolve("narrow.cfg"), narrow), 2, "would hide the fills");
+    }
+
+    @Test
+    void logsOutATraderThatKeepsAskingForResends() throws Exception {
+        int reports = 1_000;
+        RawTrader ann = raw("ann").logOn(300);
+        for (int report = 0; report < reports; report++) {
+            ann.send("35=H 11=" + report + buy);
+        }
+        for (int report = 0; report < reports; report++) {
+            ann.expect("150=I");
+        }
+
+        for (int request = 0; request < 22; request++) {
+            ann.send("35=2 7=1 16=0");
+        }
+
+        venue.gateway().awaitOutput("too many ResendRequests");
+        raw("bob").logOn(30);
     }
 
     @Test
     void rejectsWhatItCannotDoExactly() throws Exception {
         FixTrader ann = trader("ann");
-        List<String> unsupported = List.of("18=G", "110=5", "59=1", "40=P", "54=5", "21=3", "115=other", "15=EUR");
+        List<String> unsupported =
+                List.of("18=6", "110=5", "111=2", "99=9", "59=1", "40=1", "40=4", "54=5", "115=other");
         for (String field : unsupported) {
             ann.ask("35=D 11=" + field + " 38=10 40=2 44=10" + buy + " " + field, "150=8 39=8 103=11 37=NONE");
         }
@@ -147,10 +218,8 @@ final class FixGatewayIT {
         ann.ask("35=D 11=huge 38=10 40=2 44=" + "9".repeat(40) + buy, "150=8 103=99");
         ann.ask("35=D 11=half 38=1.5 40=2 44=10" + buy, "150=8 103=13");
         ann.ask("35=D 11=less 38=-1 40=2 44=10" + buy, "150=8 103=13");
-        ann.ask("35=D 11=hide 38=5 40=2 44=10 111=0" + buy, "150=8 103=99");
-        ann.ask("35=D 11=when 38=5 40=2 44=10 59=6 126=99991231-00:00:00" + buy, "150=8 103=11");
         ann.ask("35=D 11=what 38=10 40=2 44=10 55=NONE 54=1", "150=8 103=1");
-        ann.ask("35=D 11=free 38=10 40=2" + buy, "150=8 58=INVALID_PRICE");
+        ann.ask("35=D 11=free 38=10 40=2" + buy, "35=j 380=5");
         ann.ask("35=D 11=text 38=ten 40=2 44=10" + buy, "35=3 371=38 373=6");
         ann.ask("35=D 11=none 38=10 44=10" + buy, "35=3 371=40 373=1");
         ann.ask("35=D 11=" + "x".repeat(256) + " 38=10 40=2 44=10" + buy, "35=3 371=11 373=5");

@@ -18,8 +18,10 @@ import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.sample.matching.domain.AddSymbol;
+import io.dsfm.sample.matching.domain.Answer;
 import io.dsfm.sample.matching.domain.Cancel;
 import io.dsfm.sample.matching.domain.Command;
+import io.dsfm.sample.matching.domain.Query;
 import io.dsfm.sample.matching.domain.Reply;
 import io.dsfm.sample.matching.fix.FixGateway;
 import java.io.File;
@@ -52,6 +54,8 @@ final class FixVenue implements AutoCloseable {
     private static final List<Permission> PERMISSIONS = List.of(
             new Permission("gateway", Set.of(Right.SUBMIT, Right.QUERY)),
             Permission.delegate("gateway", List.of("*" + DOMAIN)),
+            new Permission("narrow", Set.of(Right.SUBMIT, Right.QUERY)),
+            Permission.delegate("narrow", List.of("nobody" + DOMAIN)),
             new Permission("*" + DOMAIN, Set.of(Right.SUBMIT, Right.QUERY)));
 
     /** A gateway's process, and the file with its output. */
@@ -91,11 +95,12 @@ final class FixVenue implements AutoCloseable {
     private final List<Gateway> started = new ArrayList<>();
     private Gateway gateway;
 
-    /** The symbols are S1, S2 and so on. A trader has cancel-on-disconnect if its name starts with "cod". */
+    /** The symbols are S1, S2 and so on. A trader has cancel-on-disconnect if its name starts with "cod". It has no permission if it starts with "barred". */
     FixVenue(Path directory, List<String> traders, int symbols, String tickSize) throws Exception {
         this.directory = directory;
         Certificates certificates = Certificates.in(directory.resolve("tls"));
         certificates.client("gateway");
+        certificates.client("narrow");
         Map<String, NodeConfig.Tls> tls = new HashMap<>();
         for (String node : List.of("n1", "n2", "n3")) {
             tls.put(
@@ -161,7 +166,7 @@ final class FixVenue implements AutoCloseable {
     }
 
     static String caller(String trader) {
-        return trader + DOMAIN;
+        return trader.startsWith("barred") ? trader : trader + DOMAIN;
     }
 
     static String password(String trader) {
@@ -217,6 +222,12 @@ final class FixVenue implements AutoCloseable {
         assertThat(Reply.decode(ByteBuffer.wrap(result.reply())).isAccepted())
                 .as("%s", command)
                 .isTrue();
+    }
+
+    long traderId(String trader) {
+        byte[] answer =
+                operator.query(new Query.Trader(caller(trader)).encode()).join();
+        return ((Answer.Trader) Answer.decode(ByteBuffer.wrap(answer))).traderId();
     }
 
     /** Returns the complete result stream up to now. */

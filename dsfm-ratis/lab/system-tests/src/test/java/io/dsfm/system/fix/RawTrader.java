@@ -48,6 +48,13 @@ final class RawTrader implements AutoCloseable {
         write(message.toString());
     }
 
+    /** Adds a repeating group, whose fields must keep their order. */
+    void sendWithGroup(String text, int countTag, String countAndFields) throws IOException {
+        Message message = encode(text);
+        message.setString(countTag, countAndFields.replace(' ', '\001'));
+        write(message.toString());
+    }
+
     private Message encode(String text) {
         Message message = new Message();
         LocalDateTime now = LocalDateTime.now(ZoneOffset.UTC);

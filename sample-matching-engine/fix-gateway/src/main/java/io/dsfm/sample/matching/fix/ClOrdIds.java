@@ -12,39 +12,29 @@ final class ClOrdIds implements Serializable {
 
     static final int KEPT = 50_000;
 
-    private record Use(@Nullable Order order, long transactMillis) implements Serializable {}
-
-    /** Oldest first. */
-    private final Map<String, Use> uses = new LinkedHashMap<>();
-    /** The latest TransactTime among the requests that have been dropped. */
-    private long forgottenMillis = Long.MIN_VALUE;
+    /** The order that each one named, if any. Oldest first. */
+    private final Map<String, @Nullable Order> uses = new LinkedHashMap<>();
 
     boolean isEmpty() {
         return uses.isEmpty();
     }
 
-    /** Whether the request repeats a ClOrdID, or is a copy that is too old to tell. */
-    boolean isDuplicate(Request request) {
-        return uses.containsKey(request.clOrdId()) || request.isCopy() && request.transactMillis() <= forgottenMillis;
+    boolean contains(String clOrdId) {
+        return uses.containsKey(clOrdId);
     }
 
     @Nullable
     Order order(String clOrdId) {
-        Use use = uses.get(clOrdId);
-        return use == null ? null : use.order();
+        return uses.get(clOrdId);
     }
 
-    void add(Request request, @Nullable Order order, int openOrders) {
-        uses.put(request.clOrdId(), new Use(order, request.transactMillis()));
+    void add(String clOrdId, @Nullable Order order, int openOrders) {
+        uses.put(clOrdId, order);
         while (uses.size() > KEPT + openOrders) {
             String oldest = uses.keySet().iterator().next();
-            Use use = uses.remove(oldest);
-            if (use.order() != null
-                    && use.order().isOpen()
-                    && use.order().clOrdId.equals(oldest)) {
-                uses.put(oldest, use);
-            } else {
-                forgottenMillis = Math.max(forgottenMillis, use.transactMillis());
+            Order named = uses.remove(oldest);
+            if (named != null && named.isOpen() && named.clOrdId.equals(oldest)) {
+                uses.put(oldest, named);
             }
         }
     }

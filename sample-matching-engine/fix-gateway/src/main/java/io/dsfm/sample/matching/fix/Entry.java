@@ -100,14 +100,15 @@ sealed interface Entry extends Serializable {
             for (Addressed addressed : events) {
                 Event event = Event.decode(addressed.type(), ByteBuffer.wrap(addressed.payload()));
                 long orderId = ByteBuffer.wrap(addressed.payload()).getLong(Long.BYTES); // in every event of an order
+                Trader trader = state.traders.get(addressed.caller());
+                if (trader == null) {
+                    continue; // the gateway's permission also matches callers that it does not serve
+                }
                 if (event instanceof Event.Accepted && state.ids.isAhead(orderId)) {
                     throw Exit.INCONSISTENT.halt("the journal is an old copy, because the group has an order that it"
                             + " lacks: orderId=" + orderId + ", caller=" + addressed.caller());
                 }
-                Trader trader = state.traders.get(addressed.caller());
-                if (trader != null) {
-                    trader.onEvent(orderId, event, addressed.timestampNanos());
-                }
+                trader.onEvent(orderId, event, addressed.timestampNanos());
             }
             state.position = position;
         }

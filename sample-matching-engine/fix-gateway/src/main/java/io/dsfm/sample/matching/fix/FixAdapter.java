@@ -45,6 +45,9 @@ final class FixAdapter extends ApplicationAdapter {
         if (type.equals(MsgType.LOGON) && message.getInt(HeartBtInt.FIELD) == 0) {
             throw new RejectLogon("HeartBtInt must be positive, so that a dead connection is detected");
         }
+        if (type.equals(MsgType.RESEND_REQUEST) && session(id).hasResentTooMuch()) {
+            throw new RejectLogon("too many ResendRequests on one connection"); // QuickFIX/J logs the trader out
+        }
         if (type.equals(MsgType.HEARTBEAT) && message.isSetField(TestReqID.FIELD)) {
             session(id).onHeartbeat(message.getString(TestReqID.FIELD));
         }

@@ -9,6 +9,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import quickfix.ConfigError;
+import quickfix.DataDictionary;
 import quickfix.DefaultMessageFactory;
 import quickfix.RuntimeError;
 import quickfix.SLF4JLogFactory;
@@ -67,7 +68,7 @@ public final class FixGateway {
     /** Takes the port before it touches the group, and admits traders only once it knows the state of their orders. */
     private void start() throws ConfigError, InterruptedException {
         SocketAcceptor acceptor = new SocketAcceptor(
-                new FixAdapter(sessions, new RequestParser(settings.instruments)),
+                new FixAdapter(sessions, new RequestParser(settings.instruments, new DataDictionary("FIX44.xml"))),
                 sessions::get,
                 settings.fix,
                 new SLF4JLogFactory(settings.fix),

@@ -41,6 +41,9 @@ final class FixSession implements MessageStore {
     /** The number of the report that is being sent. */
     private long sending;
 
+    /** On this connection. */
+    private int resentReports;
+
     private long askedEnd;
     private long askedNanos;
 
@@ -55,6 +58,7 @@ final class FixSession implements MessageStore {
     }
 
     void onLogon() {
+        resentReports = 0;
         append(target -> new Entry.LoggedOn(caller, target, account.cancelOnDisconnect()));
     }
 
@@ -76,6 +80,11 @@ final class FixSession implements MessageStore {
             long reportsEnd = Long.parseLong(testRequestId.substring(CONFIRM.length()));
             append(target -> new Entry.Confirmed(caller, target + 1, reportsEnd));
         }
+    }
+
+    /** One thread of QuickFIX/J serves all traders, and a short ResendRequest can cost it thousands of reports. */
+    boolean hasResentTooMuch() {
+        return resentReports > 2 * Outbox.RESENDABLE;
     }
 
     /** Keeps a reset from coming between reading the sequence number and storing it. */
@@ -155,6 +164,7 @@ final class FixSession implements MessageStore {
                     .resendable
                     .subMap(first, true, last, true)
                     .values()));
+            resentReports += messages.size();
         }
     }
 

@@ -1,6 +1,6 @@
 package io.dsfm.sample.matching.fix;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
@@ -11,6 +11,7 @@ import io.dsfm.ratis.client.ResultStream;
 import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.SocketTransport;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +63,6 @@ final class GroupLink {
             EventType.OWN_FILL.code(),
             EventType.REPLACED.code(),
             EventType.CANCELLED.code(),
-            EventType.TRIGGERED.code(),
             EventType.REJECTED.code()));
 
     private final Settings settings;
@@ -69,7 +70,7 @@ final class GroupLink {
     private final GroupClient client;
     /** The delay paces the retries of a mass cancel. */
     private final Executor failures =
-            CompletableFuture.delayedExecutor(200, MILLISECONDS, Executors.newSingleThreadExecutor());
+            CompletableFuture.delayedExecutor(1, SECONDS, Executors.newSingleThreadExecutor());
 
     /** The number of the last command that this process has submitted. */
     private long lastSubmitted;
@@ -83,13 +84,12 @@ final class GroupLink {
                 .window(WINDOW)
                 .deadline(NO_DEADLINE)
                 .tls(settings.tls)
-                .token(settings.token)
                 .build());
     }
 
     /** Returns once the journal has every result of earlier processes, and commands are being submitted. */
     void start() throws InterruptedException {
-        checkTraders();
+        settings.accounts.values().forEach(account -> checkTrader(account.caller()));
         long barrier = submitBarrier();
         if (position().nextSequence() == State.NO_SEQUENCE) {
             journal.append(new Entry.Results(List.of(), new Position("", barrier, null)));
@@ -103,32 +103,35 @@ final class GroupLink {
         FixGateway.repeat("commands", this::submitCommands);
     }
 
-    /** The stream would silently leave out a trader for whom the gateway may not act. */
-    private void checkTraders() {
-        for (String caller : journal.read(state -> List.copyOf(state.traders.keySet()))) {
-            boolean isConfigured = settings.accounts.values().stream()
-                    .anyMatch(account -> account.caller().equals(caller));
-            if (!isConfigured && !journal.read(state -> state.trader(caller).hasOrders())) {
-                continue;
+    /** Refuses to start if a fill of this trader would go unreported. */
+    private void checkTrader(String caller) {
+        Answer answer = queryOpenOrders(caller);
+        if (answer == null) {
+            if (journal.read(state -> state.trader(caller).hasOrders())) {
+                throw Exit.MISCONFIGURED.halt("the stream would hide the fills of a trader with open orders: caller="
+                        + caller + "; let the gateway act for it with the right 'query', or remove its session");
             }
-            if (!(queryOpenOrders(caller) instanceof Answer.OpenOrders open)) {
-                throw Exit.MISCONFIGURED.halt("the group must run version 4 or later of the matching engine");
-            }
-            if (!open.orders().isEmpty()
-                    && journal.read(state -> state.trader(caller).isNew())) {
-                throw Exit.INCONSISTENT.halt("a trader has open orders that are not in the journal: caller=" + caller
-                        + "; start the gateway that placed them, or have an operator cancel them");
-            }
+            LOG.warn("the gateway may not act for a trader, so its orders will be rejected: caller={}", caller);
+        } else if (!(answer instanceof Answer.OpenOrders open)) {
+            throw Exit.MISCONFIGURED.halt("the group must run version 4 or later of the matching engine");
+        } else if (!open.orders().isEmpty()
+                && journal.read(state -> state.trader(caller).isNew())) {
+            throw Exit.INCONSISTENT.halt("a trader has open orders that are not in the journal: caller=" + caller
+                    + "; start the gateway that placed them, or have an operator cancel them");
         }
     }
 
-    private Answer queryOpenOrders(String caller) {
+    /** Returns null if the gateway may not act for the caller. */
+    private @Nullable Answer queryOpenOrders(String caller) {
         while (true) {
             try {
                 byte[] query = new Query.OpenOrders(Query.OpenOrders.OWN, 0, 0).encode();
                 return Answer.decode(ByteBuffer.wrap(
                         client.queryOnBehalfOf(caller, query, QUERY_DEADLINE).join()));
             } catch (CompletionException e) {
+                if (e.getCause() instanceof NotPermittedException denied && denied.missing() == Right.DELEGATE) {
+                    return null;
+                }
                 if (!isTemporary(e.getCause()) && !(e.getCause() instanceof IndeterminateException)) {
                     throw stop(e.getCause());
                 }
@@ -173,13 +176,15 @@ final class GroupLink {
     }
 
     private void onFailure(Pending pending, Throwable failure) throws InterruptedException {
-        if (failure instanceof IndeterminateException) {
-            awaitResult(submitBarrier());
+        boolean isDenied = failure instanceof NotPermittedException;
+        if (isDenied || failure instanceof IndeterminateException) {
+            awaitResult(submitBarrier()); // also halts if it is the gateway that lacks permission, not one trader
         } else if (!isTemporary(failure)) {
             throw stop(failure);
         }
         LOG.warn("a command has failed: caller={}, cause={}", pending.caller(), failure.getMessage());
-        journal.append(new Entry.Refused(pending.caller(), pending.orderId(), pending.number(), "try again later"));
+        String why = isDenied ? "not permitted" : "try again later";
+        journal.append(new Entry.Refused(pending.caller(), pending.orderId(), pending.number(), why));
     }
 
     private static boolean isTemporary(Throwable failure) {
@@ -203,7 +208,6 @@ final class GroupLink {
                 .filter(ORDER_EVENTS)
                 .source(StreamOptions.Source.LEADER)
                 .tls(settings.tls)
-                .token(settings.token)
                 .build();
         return ResultStream.open(options, SocketTransport.INSTANCE, position.chainDigest(), () -> {});
     }

@@ -9,7 +9,6 @@ import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 import quickfix.Message;
 import quickfix.UtcTimestampPrecision;
-import quickfix.field.Account;
 import quickfix.field.AvgPx;
 import quickfix.field.ClOrdID;
 import quickfix.field.CumQty;
@@ -21,7 +20,6 @@ import quickfix.field.OrderID;
 import quickfix.field.OrderQty;
 import quickfix.field.Price;
 import quickfix.field.Side;
-import quickfix.field.StopPx;
 import quickfix.field.Symbol;
 import quickfix.field.TransactTime;
 
@@ -38,7 +36,6 @@ final class Order implements Serializable {
 
     final String symbol;
     final char side;
-    final String account;
     /** That of the last accepted request. */
     String clOrdId;
     /** An OrdStatus. */
@@ -54,7 +51,6 @@ final class Order implements Serializable {
         this.id = id;
         symbol = request.symbol();
         side = request.side();
-        account = request.account();
         clOrdId = request.clOrdId();
         terms = request.terms();
         status = id == NO_ID ? OrdStatus.REJECTED : OrdStatus.PENDING_NEW;
@@ -100,9 +96,6 @@ final class Order implements Serializable {
         report.setString(ClOrdID.FIELD, clOrdId);
         report.setString(Symbol.FIELD, symbol);
         report.setChar(Side.FIELD, side);
-        if (!account.isEmpty()) {
-            report.setString(Account.FIELD, account);
-        }
         set(report, CumQty.FIELD, filledLots);
         set(report, LeavesQty.FIELD, isOpen() ? terms().totalLots() - filledLots : 0);
         set(
@@ -112,7 +105,6 @@ final class Order implements Serializable {
         if (terms != null) {
             set(report, OrderQty.FIELD, terms.totalLots());
             setPrice(report, Price.FIELD, terms.priceTicks());
-            setPrice(report, StopPx.FIELD, terms.stopTicks());
         }
         if (changedNanos != 0) {
             LocalDateTime changed =
@@ -122,9 +114,9 @@ final class Order implements Serializable {
         return report;
     }
 
-    /** Leaves out a price that the order does not have. */
+    /** Leaves out the price of a market order. */
     void setPrice(Message report, int tag, long ticks) {
-        if (ticks != 0) {
+        if (ticks != Terms.MARKET) {
             set(report, tag, terms().instrument().price(ticks));
         }
     }

@@ -22,7 +22,7 @@ final class Outbox implements Serializable {
     /** Bounds what is buffered for a trader that does not read. */
     private static final int MAX_UNCONFIRMED = 5_000;
     /** The reports that a ResendRequest can get, which include all unconfirmed ones. */
-    private static final int RESENDABLE = 2 * MAX_UNCONFIRMED;
+    static final int RESENDABLE = 2 * MAX_UNCONFIRMED;
 
     boolean isConnected;
     /** When the sequence numbers were last reset. */

@@ -17,16 +17,14 @@ record Request(
         String orderId,
         String symbol,
         char side,
-        String account,
         String statusRequestId,
-        long transactMillis,
         boolean isCopy,
         @Nullable Terms terms,
         @Nullable Problem problem)
         implements Serializable {
 
     /** The gateway's own request when a connection ends. */
-    static final Request CANCEL_ALL = new Request(Kind.CANCEL_ALL, "", "", "", "", ' ', "", "", 0, false, null, null);
+    static final Request CANCEL_ALL = new Request(Kind.CANCEL_ALL, "", "", "", "", ' ', "", false, null, null);
 
     enum Kind {
         NEW,

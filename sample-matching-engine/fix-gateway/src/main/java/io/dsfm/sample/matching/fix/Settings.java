@@ -1,6 +1,5 @@
 package io.dsfm.sample.matching.fix;
 
-import io.dsfm.ratis.client.ClientToken;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.tls.ClientTls;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import quickfix.ConfigError;
 import quickfix.SessionID;
 import quickfix.SessionSettings;
@@ -43,8 +41,7 @@ final class Settings {
     final SessionSettings fix;
     final Path journalDirectory;
     final String[] nodes;
-    final @Nullable ClientTls tls;
-    final @Nullable ClientToken token;
+    final ClientTls tls;
     final Map<String, Instrument> instruments = new HashMap<>();
     final Map<SessionID, Account> accounts = new HashMap<>();
 
@@ -55,17 +52,12 @@ final class Settings {
         fix = new SessionSettings(file.toString());
         DEFAULTS.forEach(fix.getDefaultProperties()::putIfAbsent);
         FIXED.forEach(fix.getDefaultProperties()::putIfAbsent);
-        journalDirectory = file.resolveSibling(fix.getString("JournalDirectory").strip());
+        journalDirectory = path("JournalDirectory");
         nodes = fix.getString("DsfmNodes").strip().split("\\s*,\\s*", -1);
-        Path trust = path("DsfmTrust");
-        tls = trust == null
-                ? null
-                : ClientTls.builder(trust)
-                        .certificate(path("DsfmCertificate"))
-                        .key(path("DsfmKey"))
-                        .build();
-        Path tokenFile = path("DsfmTokenFile");
-        token = tokenFile == null ? null : ClientToken.fromFile(tokenFile);
+        tls = ClientTls.builder(path("DsfmTrust"))
+                .certificate(path("DsfmCertificate"))
+                .key(path("DsfmKey"))
+                .build();
         for (String symbol : fix.getString("Symbols").split(",", -1)) {
             addInstrument(symbol.strip());
         }
@@ -112,8 +104,8 @@ final class Settings {
         return value;
     }
 
-    private @Nullable Path path(String key) throws ConfigError {
-        return fix.isSetting(key) ? file.resolveSibling(fix.getString(key).strip()) : null;
+    private Path path(String key) throws ConfigError {
+        return file.resolveSibling(fix.getString(key).strip());
     }
 
     private static void require(boolean holds, String key, String value, String accepted) throws ConfigError {

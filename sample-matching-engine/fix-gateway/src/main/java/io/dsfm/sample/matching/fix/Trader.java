@@ -6,7 +6,6 @@ import io.dsfm.sample.matching.domain.Cancel;
 import io.dsfm.sample.matching.domain.CancelReason;
 import io.dsfm.sample.matching.domain.CancelScope;
 import io.dsfm.sample.matching.domain.Command;
-import io.dsfm.sample.matching.domain.CommandType;
 import io.dsfm.sample.matching.domain.Event;
 import io.dsfm.sample.matching.domain.MassCancel;
 import io.dsfm.sample.matching.domain.RejectCode;
@@ -25,7 +24,6 @@ import quickfix.field.ClOrdID;
 import quickfix.field.CxlRejReason;
 import quickfix.field.CxlRejResponseTo;
 import quickfix.field.ExecID;
-import quickfix.field.ExecRestatementReason;
 import quickfix.field.ExecType;
 import quickfix.field.LastPx;
 import quickfix.field.LastQty;
@@ -80,7 +78,7 @@ final class Trader implements Serializable {
     }
 
     boolean hasOrders() {
-        return !live.isEmpty() || !waiting.isEmpty();
+        return !live.isEmpty();
     }
 
     Collection<Pending> inFlight() {
@@ -138,12 +136,12 @@ final class Trader implements Serializable {
             }
         } else if (request.kind() == Kind.STATUS) {
             reportStatus(request, order);
-        } else if (clOrdIds.isDuplicate(request)) {
+        } else if (clOrdIds.contains(request.clOrdId())) {
             answerDuplicate(request, order);
         } else if (request.kind() == Kind.NEW) {
             startOrder(request);
         } else {
-            clOrdIds.add(request, order, live.size());
+            clOrdIds.add(request.clOrdId(), order, live.size());
             startChange(request, order);
         }
     }
@@ -151,7 +149,7 @@ final class Trader implements Serializable {
     private void startOrder(Request request) {
         Problem problem = request.problem();
         Order order = new Order(problem == null ? ids.nextOrder() : Order.NO_ID, request);
-        clOrdIds.add(request, order, live.size());
+        clOrdIds.add(request.clOrdId(), order, live.size());
         if (problem != null) {
             rejectOrder(order, problem);
             return;
@@ -176,7 +174,6 @@ final class Trader implements Serializable {
 
     private void startReplace(Request request, Order order) {
         Terms terms = request.terms();
-        boolean keepsAccount = request.account().isEmpty() || request.account().equals(order.account);
         if (terms == null) {
             rejectChange(
                     request,
@@ -185,7 +182,7 @@ final class Trader implements Serializable {
                     requireNonNull(request.problem()).text());
         } else if (!request.origClOrdId().equals(order.clOrdId)) {
             rejectChange(request, order, CxlRejReason.OTHER, "OrigClOrdID must be the latest: " + order.clOrdId);
-        } else if (!keepsAccount || !terms.equals(order.terms().with(terms.priceTicks(), terms.totalLots()))) {
+        } else if (!terms.equals(order.terms().with(terms.priceTicks(), terms.totalLots()))) {
             rejectChange(request, order, CxlRejReason.OTHER, "only Price and OrderQty can be replaced");
         } else {
             submit(order.id, request, new ReplaceTotal(order.id, terms.priceTicks(), terms.totalLots()));
@@ -239,14 +236,11 @@ final class Trader implements Serializable {
         } else if (event instanceof Event.OwnFill fill) {
             onFill(order, fill);
         } else if (event instanceof Event.Replaced replaced) {
-            order.change(replaced.priceTicks(), replaced.quantityLots());
-            reportChange(order, ExecType.REPLACED, answer(order, Kind.REPLACE), "replaced");
+            onReplaced(order, replaced.priceTicks(), replaced.quantityLots());
         } else if (event instanceof Event.Cancelled cancelled) {
             onCancelled(order, cancelled);
-        } else if (event instanceof Event.Triggered) {
-            reportChange(order, ExecType.RESTATED, null, "triggered");
         } else if (event instanceof Event.Rejected rejected) {
-            onRejected(order, rejected);
+            onRejected(order, rejected.code());
         }
         settle(order);
     }
@@ -260,15 +254,15 @@ final class Trader implements Serializable {
         send(report);
     }
 
+    private void onReplaced(Order order, long priceTicks, long leftLots) {
+        order.change(priceTicks, leftLots);
+        reportChange(order, ExecType.REPLACED, answer(order, Kind.REPLACE), "replaced outside this session");
+    }
+
     private void onCancelled(Order order, Event.Cancelled cancelled) {
         CancelReason reason = cancelled.reason();
         if (reason == CancelReason.TOTAL_FILLED || cancelled.leftLots() > 0) {
-            order.change(order.terms().priceTicks(), cancelled.leftLots());
-            Request replace = reason == CancelReason.TOTAL_FILLED ? answer(order, Kind.REPLACE) : null;
-            reportChange(order, ExecType.REPLACED, replace, reason.name());
-        } else if (reason == CancelReason.EXPIRED) {
-            order.status = OrdStatus.EXPIRED;
-            reportChange(order, ExecType.EXPIRED, null, reason.name());
+            onReplaced(order, order.terms().priceTicks(), cancelled.leftLots());
         } else {
             order.status = OrdStatus.CANCELED;
             Request cancel = reason == CancelReason.CLIENT ? answer(order, Kind.CANCEL) : null;
@@ -276,17 +270,10 @@ final class Trader implements Serializable {
         }
     }
 
-    private void onRejected(Order order, Event.Rejected rejected) {
-        CommandType command = rejected.command();
-        Kind kind = command == CommandType.NEW_ORDER
-                ? Kind.NEW
-                : command == CommandType.CANCEL ? Kind.CANCEL : Kind.REPLACE;
-        Request request = answer(order, kind);
-        if (request != null) {
-            reject(
-                    request,
-                    order,
-                    new Problem(reasonOf(rejected.code()), rejected.code().name()));
+    private void onRejected(Order order, RejectCode code) {
+        Pending pending = inFlight.remove(order.id);
+        if (pending != null) {
+            reject(pending.request(), order, new Problem(reasonOf(code), code.name()));
         }
     }
 
@@ -294,7 +281,6 @@ final class Trader implements Serializable {
         return switch (code) {
             case UNKNOWN_SYMBOL -> OrdRejReason.UNKNOWN_SYMBOL;
             case SYMBOL_HALTED, SYMBOL_CLOSED -> OrdRejReason.EXCHANGE_CLOSED;
-            case DEADLINE_PASSED -> OrdRejReason.TOO_LATE_TO_ENTER;
             case UNKNOWN_ORDER -> OrdRejReason.UNKNOWN_ORDER;
             default -> OrdRejReason.OTHER;
         };
@@ -319,17 +305,13 @@ final class Trader implements Serializable {
 
     /** Without a request, the report is unsolicited, and its text gives the cause. */
     private void reportChange(Order order, char execType, @Nullable Request request, String cause) {
-        boolean isRestated = request == null && order.isOpen();
-        Message report = order.report(isRestated ? ExecType.RESTATED : execType);
+        Message report = order.report(execType);
         if (request == null) {
             report.setString(Text.FIELD, cause);
         } else {
             report.setString(OrigClOrdID.FIELD, order.clOrdId);
             report.setString(ClOrdID.FIELD, request.clOrdId());
             order.clOrdId = request.clOrdId();
-        }
-        if (isRestated) {
-            report.setInt(ExecRestatementReason.FIELD, ExecRestatementReason.OTHER);
         }
         send(report);
     }

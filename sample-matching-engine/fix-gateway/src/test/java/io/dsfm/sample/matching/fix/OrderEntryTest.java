@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.sample.matching.domain.CancelReason;
 import io.dsfm.sample.matching.domain.Event;
 import io.dsfm.sample.matching.domain.OrderKey;
-import io.dsfm.sample.matching.domain.OrderType;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.TimeInForce;
 import io.dsfm.sample.matching.fix.Request.Kind;
@@ -18,8 +17,8 @@ import org.junit.jupiter.api.Test;
 /** The cases that real processes rarely produce. {@code FixGatewayIT} in the system tests has the others. */
 final class OrderEntryTest {
 
-    private static final Terms TERMS = new Terms(
-            new Instrument("S", 1, BigDecimal.ONE), Side.BUY, OrderType.LIMIT, TimeInForce.DAY, 5, 10, 0, 0, 0);
+    private static final Terms TERMS =
+            new Terms(new Instrument("S", 1, BigDecimal.ONE), Side.BUY, TimeInForce.DAY, 5, 10);
 
     private final Trader trader = new Trader("ann", new Ids(1));
 
@@ -30,12 +29,12 @@ final class OrderEntryTest {
 
     @Test
     void aRefusedOrderIsRejectedAndALateRefusalIsIgnored() {
-        trader.onRequest(request(Kind.NEW, "refused", "", 0, false));
+        trader.onRequest(request(Kind.NEW, "refused", ""));
         refuse(onlyCommand());
-        trader.onRequest(request(Kind.NEW, "executed", "", 0, false));
+        trader.onRequest(request(Kind.NEW, "executed", ""));
         Pending executed = onlyCommand();
         accept(executed);
-        trader.onRequest(request(Kind.CANCEL, "cancel", "executed", 0, false));
+        trader.onRequest(request(Kind.CANCEL, "cancel", "executed"));
 
         refuse(executed);
 
@@ -45,12 +44,12 @@ final class OrderEntryTest {
 
     @Test
     void aRefusedMassCancelIsRepeatedAndHoldsBackLaterOrders() {
-        trader.onRequest(request(Kind.NEW, "before", "", 0, false));
+        trader.onRequest(request(Kind.NEW, "before", ""));
         Pending before = onlyCommand();
         accept(before);
         trader.onDisconnect();
         trader.onLogon(true);
-        trader.onRequest(request(Kind.NEW, "after", "", 0, false));
+        trader.onRequest(request(Kind.NEW, "after", ""));
         Pending refused = onlyCommand();
 
         refuse(refused);
@@ -66,7 +65,7 @@ final class OrderEntryTest {
     void anOrderThatIsReadAfterItsDisconnectIsCancelledToo() {
         trader.onDisconnect();
 
-        trader.onRequest(request(Kind.NEW, "late", "", 0, false));
+        trader.onRequest(request(Kind.NEW, "late", ""));
 
         assertThat(trader.inFlight())
                 .extracting(pending -> pending.request().kind())
@@ -74,15 +73,14 @@ final class OrderEntryTest {
     }
 
     @Test
-    void keepsTheClOrdIdOfAnOpenOrderAndRejectsACopyThatIsTooOldToCheck() {
-        trader.onRequest(request(Kind.NEW, "open", "", 0, false));
+    void keepsTheClOrdIdOfAnOpenOrder() {
+        trader.onRequest(request(Kind.NEW, "open", ""));
         accept(onlyCommand());
         for (int i = 0; i < ClOrdIds.KEPT + 10; i++) {
-            trader.onRequest(request(Kind.CANCEL, "id" + i, "unknown", i, false));
+            trader.onRequest(request(Kind.CANCEL, "id" + i, "unknown"));
         }
 
-        trader.onRequest(request(Kind.NEW, "id0", "", 0, true));
-        trader.onRequest(request(Kind.CANCEL, "cancel", "open", ClOrdIds.KEPT, false));
+        trader.onRequest(request(Kind.CANCEL, "cancel", "open"));
 
         assertThat(onlyCommand().request().clOrdId()).isEqualTo("cancel");
     }
@@ -106,8 +104,8 @@ final class OrderEntryTest {
                 .toList();
     }
 
-    private static Request request(Kind kind, String clOrdId, String original, long millis, boolean isCopy) {
+    private static Request request(Kind kind, String clOrdId, String original) {
         Terms terms = kind == Kind.NEW ? TERMS : null;
-        return new Request(kind, clOrdId, original, "", "S", '1', "", "", millis, isCopy, terms, null);
+        return new Request(kind, clOrdId, original, "", "S", '1', "", false, terms, null);
     }
 }

@@ -1,4 +1,4 @@
-package io.dsfm.sample.matching.fix;
+package io.dsfm.sample.matching.fix.demo;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import quickfix.ApplicationAdapter;
 import quickfix.ConfigError;
 import quickfix.DataDictionary;
@@ -60,12 +61,13 @@ public final class SendTool extends ApplicationAdapter {
     public static void main(String[] arguments) throws InterruptedException {
         String type = arguments.length < 3 ? null : TYPES.get(arguments[1]);
         if (type == null) {
-            throw Exit.MISCONFIGURED.halt(USAGE);
+            exit(2, USAGE);
+            return;
         }
         try {
             new SendTool(type, List.of(arguments).subList(2, arguments.length)).run(new SessionSettings(arguments[0]));
         } catch (ConfigError e) {
-            throw Exit.MISCONFIGURED.halt(e.getMessage());
+            exit(2, e.getMessage());
         }
     }
 
@@ -74,7 +76,7 @@ public final class SendTool extends ApplicationAdapter {
                 this, new MemoryStoreFactory(), settings, new SLF4JLogFactory(settings), new DefaultMessageFactory());
         initiator.start();
         if (!answered.await(TIMEOUT_SECONDS, SECONDS)) {
-            throw Exit.FAILED.halt("no answer within " + TIMEOUT_SECONDS + " seconds; see the gateway's log");
+            exit(1, "no answer within " + TIMEOUT_SECONDS + " seconds; see the gateway's log");
         }
         SECONDS.sleep(1); // for the fills that follow
         initiator.stop();
@@ -103,6 +105,11 @@ public final class SendTool extends ApplicationAdapter {
                 || !request.isSetField(TransactTime.FIELD)) {
             answered.countDown();
         }
+    }
+
+    private static void exit(int code, @Nullable String message) {
+        System.err.println("send: " + message);
+        System.exit(code);
     }
 
     private String nameOf(int tag, String value) {
