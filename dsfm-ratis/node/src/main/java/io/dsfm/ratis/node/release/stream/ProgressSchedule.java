@@ -19,6 +19,8 @@ final class ProgressSchedule {
     private long firstUnreportedNanos;
     private long lastUnreportedNanos;
     private long roundNanos;
+    /** When the round before the last one started. */
+    private long earlierRoundNanos;
     /** The interval that the size of the last round calls for. */
     private long roundIntervalNanos;
 
@@ -40,13 +42,15 @@ final class ProgressSchedule {
         long intervalNanos = unreported > retained / 4
                 ? INTERVAL_NANOS_MIN
                 : Math.max(INTERVAL_NANOS_MIN, subscribers * INTERVAL_NANOS_EACH);
-        boolean isTooSoon = Math.abs(nowNanos - roundNanos) < Math.min(intervalNanos, roundIntervalNanos);
+        // Two rounds may share two intervals, so that a short pause in a burst does not delay the round at its end.
+        boolean isTooSoon = Math.abs(nowNanos - earlierRoundNanos) < 2 * Math.min(intervalNanos, roundIntervalNanos);
         boolean hasPaused = nowNanos - lastUnreportedNanos >= intervalNanos / PAUSE_DIVISOR;
         boolean isOverdue = nowNanos - firstUnreportedNanos >= intervalNanos;
         if (unreported == 0 || isTooSoon || !(hasPaused || isOverdue)) {
             return false;
         }
         unreported = 0;
+        earlierRoundNanos = roundNanos;
         roundNanos = nowNanos;
         roundIntervalNanos = intervalNanos;
         return true;
