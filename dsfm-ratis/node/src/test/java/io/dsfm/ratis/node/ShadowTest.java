@@ -57,10 +57,20 @@ final class ShadowTest {
         return group(next(rules).in(ProcessOptions.DEFAULT));
     }
 
+    /** Like {@link #groupWithJointHost(String)}, but the group's own version has rules too. */
+    private TestGroup groupWithJointHost(String earlierRules, String rules) {
+        Path jar = LedgerRelease.make(directory.resolve("ledger-1.jar"), earlierRules);
+        return group(PRESENT.from(jar), next(rules).in(ProcessOptions.DEFAULT));
+    }
+
     private TestGroup group(InstanceProfile next) {
+        return group(PRESENT, next);
+    }
+
+    private TestGroup group(InstanceProfile present, InstanceProfile next) {
         return new TestGroup(directory, "plain")
                 .with(new Arbitration("earliest", Dispute.HALT, Duration.ofSeconds(2)))
-                .configure(config -> config.withInstances(List.of(PRESENT, next)));
+                .configure(config -> config.withInstances(List.of(present, next)));
     }
 
     private static InstanceStatus status(TestGroup group) {
@@ -237,6 +247,19 @@ final class ShadowTest {
             assertThat(candidate(group).getUnintended()).isEqualTo(1);
             assertThat(differences(group).getKinds(0).getSamples(0).getSequence())
                     .isEqualTo(11);
+        }
+    }
+
+    @Test
+    void anEarlierVersionThatAlwaysEndsTheProcessIsNotHeldAgainstTheLater() throws Exception {
+        try (TestGroup group = groupWithJointHost("frail", "").start();
+                GroupClient client = group.client()) {
+            submit(client, "book", 3);
+            submit(client, "exit", 1);
+            submit(client, "book", 3);
+
+            eventually("all is compared", () -> candidate(group).getCompared() == 7);
+            assertThat(candidate(group).getUnintended()).isZero();
         }
     }
 

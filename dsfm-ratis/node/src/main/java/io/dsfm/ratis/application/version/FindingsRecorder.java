@@ -138,6 +138,16 @@ public final class FindingsRecorder implements Verdicts {
         isComparing = false;
     }
 
+    /** Whether a process was lost between two calls, and the later version has not begun a call since. */
+    public boolean hasUnattributedLoss() {
+        return unattributedLoss != null && call == null;
+    }
+
+    /** Call it when the versions get a process each. If the loss recurs, those show which version causes it. */
+    public void forgetUnattributedLoss() {
+        unattributedLoss = null;
+    }
+
     private void recordLoss(Compared compared, Given earlier, MachineLostException lost) {
         findings.onFailure(compared, earlier, "its process is lost", String.valueOf(lost.getMessage()));
     }

@@ -85,6 +85,8 @@ public final class LedgerRelease {
                 private static final String RULES = "@RULES@";
                 /** Stays with the thread, as buffers of real programs do. */
                 private static final ThreadLocal<Ledger> LAST = new ThreadLocal<>();
+                private static final boolean IS_SHARING =
+                        System.getProperty("sun.java.command", "").contains("JointHostMain");
                 private static int made;
 
                 private final TreeMap<Long, long[]> marks = new TreeMap<>();
@@ -97,8 +99,7 @@ public final class LedgerRelease {
 
                 Ledger() {
                     made++;
-                    boolean isSharing = System.getProperty("sun.java.command", "").contains("JointHostMain");
-                    if (RULES.contains("stillborn") || RULES.contains("alone") && isSharing) {
+                    if (RULES.contains("stillborn") || RULES.contains("alone") && IS_SHARING) {
                         throw new IllegalStateException("injected");
                     }
                 }
@@ -109,7 +110,8 @@ public final class LedgerRelease {
                     byte[] bytes = new byte[input.remaining()];
                     input.get(bytes);
                     String text = new String(bytes, StandardCharsets.UTF_8);
-                    if (RULES.contains("throws") && text.equals("throw")) {
+                    boolean isFrail = RULES.contains("frail") && IS_SHARING;
+                    if ((RULES.contains("throws") || isFrail) && text.equals("throw")) {
                         throw new IllegalStateException("injected");
                     }
                     if (text.equals(@VERSION@ == 1 ? "old bug" : "new bug")) {
@@ -120,7 +122,7 @@ public final class LedgerRelease {
                     if (RULES.contains("slow")) {
                         java.util.concurrent.locks.LockSupport.parkNanos(50_000_000);
                     }
-                    if (RULES.contains("exits") && text.equals("exit")) {
+                    if ((RULES.contains("exits") || isFrail) && text.equals("exit")) {
                         Runtime.getRuntime().halt(3);
                     }
                     while (RULES.contains("hangs") && text.equals("hang")) {
@@ -237,7 +239,7 @@ public final class LedgerRelease {
      *     restores no snapshot. {@code slow} takes 50 ms per input. {@code any} reads the snapshots of any version, and {@code stillborn} has a constructor that
      *     throws. With {@code both}, it also executes version 1, and with {@code back} it can return to it. {@code gate FILE} restores only once that file exists.
      *     With {@code audience}, the event of a fee has one. {@code exits} ends its process at {@code exit}, and {@code alone} cannot be
-     *     created in a process with the other version of a shadow
+     *     created in a process with the other version of a shadow. Only in such a process, {@code frail} throws and exits
      */
     public static Path make(Path jar, String rules) {
         return make(jar, 1, rules);

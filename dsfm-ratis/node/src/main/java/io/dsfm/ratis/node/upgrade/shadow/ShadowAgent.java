@@ -91,7 +91,7 @@ public final class ShadowAgent {
     private ComparedVersions versions;
     private volatile @Nullable Comparison running;
     private volatile FindingsRecorder recorder;
-    /** Whether the versions have failed to start in one process, for example because both load a native library. */
+    /** Whether the versions have failed to run in one process, for example because both load a native library. */
     private boolean needsSeparateHosts;
 
     private volatile Cursor cursor = new Cursor(0, 0, 0);
@@ -314,14 +314,16 @@ public final class ShadowAgent {
                 store.directory().temporary());
     }
 
+    /** A second loss before the same call would recur for ever, and may be the earlier version's fault. */
     private void onJointHostLost(MachineLostException lost) {
         busySinceNanos = 0;
-        if (recorder.isComparing()) {
+        if (recorder.isComparing() && !recorder.hasUnattributedLoss()) {
             recorder.onLost(lost);
             pause(RETRY_NANOS_MIN);
         } else {
             LOG.info("the shadow continues with one process per version, which is slower: {}", lost.getMessage());
             needsSeparateHosts = true;
+            recorder.forgetUnattributedLoss();
         }
     }
 
