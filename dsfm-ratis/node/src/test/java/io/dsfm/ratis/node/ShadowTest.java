@@ -263,6 +263,26 @@ final class ShadowTest {
         }
     }
 
+    /** Else the version could be activated while the shadow restores a large state. */
+    @Test
+    void aLostProcessIsReportedBeforeTheStateIsRestored() throws Exception {
+        Path gate = Files.createFile(directory.resolve("gate"));
+        try (TestGroup group = groupWithJointHost("gate " + gate.toString().replace('\\', '/'), "exits")
+                        .start();
+                GroupClient client = group.client()) {
+            submit(client, "book", 3);
+            group.node("n1").snapshot().get();
+            eventually("it runs", () -> status(group).getSequence() == 3);
+            submit(client, "book", 1);
+            eventually("it is past the snapshot", () -> status(group).getSequence() == 4);
+            Files.delete(gate);
+
+            submit(client, "exit", 1);
+
+            eventually("it is told", () -> candidate(group).getUnintended() == 1);
+        }
+    }
+
     @Test
     void versionsThatCannotShareAProcessGetOneEach() throws Exception {
         try (TestGroup group = groupWithJointHost("alone").start();

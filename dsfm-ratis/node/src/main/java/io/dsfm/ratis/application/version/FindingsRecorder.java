@@ -58,13 +58,13 @@ public final class FindingsRecorder implements Verdicts {
 
     @Override
     public void onStart(long restoredSequence, long comparedThrough) {
+        recordLastLoss();
         if (restoredSequence > sequence) {
             recent = new RecentInputs(false);
         }
         sequence = Math.max(restoredSequence, comparedThrough);
         isComparing = false;
         isRestoring = false;
-        recordLastLoss();
     }
 
     @Override
@@ -152,7 +152,8 @@ public final class FindingsRecorder implements Verdicts {
         findings.onFailure(compared, earlier, "its process is lost", String.valueOf(lost.getMessage()));
     }
 
-    private void recordLastLoss() {
+    /** Records the call that lost the last process, if there is one. Call it once a new process runs. */
+    public void recordLastLoss() {
         lastLoss.run();
         lastLoss = () -> {};
     }

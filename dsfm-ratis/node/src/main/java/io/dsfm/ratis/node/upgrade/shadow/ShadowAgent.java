@@ -330,6 +330,8 @@ public final class ShadowAgent {
     /** Starts from a snapshot up to {@code startIndexMax} if the log continues from there, so that no input is skipped. */
     private void compare(Comparison comparison, long startIndexMax) throws IOException {
         comparison.open();
+        recorder.recordLastLoss(); // before the restore, during which the version could be activated
+        save();
         for (long indexMax = startIndexMax; !isStopped; indexMax = Long.MAX_VALUE) {
             try (LogPins.Pin pin = feed.pins().pin()) {
                 RestorePin restorePin = new RestorePin(pin, System.nanoTime());
