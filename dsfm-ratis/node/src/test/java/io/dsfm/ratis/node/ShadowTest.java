@@ -25,7 +25,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -280,6 +282,24 @@ final class ShadowTest {
             submit(client, "exit", 1);
 
             eventually("it is told", () -> candidate(group).getUnintended() == 1);
+        }
+    }
+
+    @Test
+    void aComparisonThatFailsWithinAnEntryCountsNoInputTwice() throws Exception {
+        try (TestGroup group = groupWithJointHost("frail", "").start();
+                GroupClient client = group.client()) {
+            for (int i = 0; i < 200; i++) {
+                var unused = client.submit(input("book")); // without waiting, so that they share entries
+            }
+            submit(client, "throw", 1);
+
+            Set<Long> processes = new HashSet<>();
+            eventually("it has failed twice", () -> {
+                processes.add(status(group).getProcessId());
+                return processes.stream().filter(pid -> pid > 0).count() > 2;
+            });
+            assertThat(candidate(group).getCompared()).isEqualTo(200);
         }
     }
 

@@ -416,7 +416,9 @@ public final class ShadowAgent {
         if (snapshot != null) {
             SnapshotFile.read(snapshot.file(), store.identity(), comparison::restoreSnapshot);
         }
-        long comparedThrough = Math.max(cursor.sequence(), recorder.sequence());
+        // The cursor lags behind the findings after a failure within an entry, or during a replay.
+        long countedThrough = Math.max(recorder.sequence(), findings.report().getLastSequence());
+        long comparedThrough = Math.max(cursor.sequence(), countedThrough);
         Progress restored = comparison.start(comparedThrough);
         if (restored.sequence() > comparedThrough) {
             findings.onSkipped(comparedThrough == 0 ? 0 : restored.sequence() - comparedThrough);
