@@ -66,7 +66,7 @@ public record Caller(
 
     /**
      * Whether the client may act for a caller, and so receive its events. That needs the right {@code delegate} for the
-     * name, and a permission that lets the caller receive its own events.
+     * name. A call also needs that caller's own permission.
      */
     public boolean mayActFor(String caller) {
         return may(Right.DELEGATE) && actsFor.test(caller);

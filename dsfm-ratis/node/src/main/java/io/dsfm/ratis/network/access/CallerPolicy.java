@@ -153,13 +153,12 @@ public final class CallerPolicy {
         return caller;
     }
 
-    /** Returns for which callers a gateway may act. */
+    /** Returns for which callers a gateway may act. It still gets the events of one that has lost its own rights. */
     private Predicate<String> actsFor(String gateway, List<Permission> all) {
         List<Permission> own = all.stream()
                 .filter(each -> each.isDelegation() && each.isFor(gateway))
                 .toList();
-        return name -> own.stream().anyMatch(each -> each.delegatesFor(name))
-                && ofDelegated(name).mayReceive();
+        return name -> own.stream().anyMatch(each -> each.delegatesFor(name)) && Delegation.problem(name) == null;
     }
 
     /** Returns the caller of the calls from a group with this name. */

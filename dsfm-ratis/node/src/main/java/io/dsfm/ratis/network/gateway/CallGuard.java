@@ -145,7 +145,9 @@ final class CallGuard implements SubmitGate.Guard {
     /** A delegated call needs the permissions of both the gateway and the caller that it names. */
     private Refusal.@Nullable Builder checkDelegated(String name, Right right, ByteBuffer call) {
         Caller gateway = guard.caller();
-        if (callers == null || !gateway.mayActFor(name)) {
+        if (callers == null
+                || !gateway.mayActFor(name)
+                || !callers.ofDelegated(name).mayReceive()) {
             return refusalOfCall(denials.add(gateway, Right.DELEGATE, whyNotFor(gateway, name)))
                     .setMissingRight(Denials.missing(Right.DELEGATE));
         }

@@ -69,7 +69,7 @@ final class CallerPolicyTest {
     }
 
     @Test
-    void aGatewayActsOnlyForListedCallersThatItsPatternsMatch() {
+    void aGatewayGetsTheEventsOfTheCallersThatItsPatternsMatchEvenIfTheyHaveNoRights() {
         CallerPolicy policy = policy(
                 withTokens(
                         new Permission("token:trader-*", CALLS),
@@ -92,8 +92,9 @@ final class CallerPolicyTest {
                 "token:admin",
                 "token:unlisted");
 
-        assertThat(names.stream().filter(byCertificate::mayActFor)).containsExactly("a.example.org");
-        assertThat(names.stream().filter(policy.ofToken("gateway")::mayActFor)).containsExactly("token:trader-1");
+        assertThat(names.stream().filter(byCertificate::mayActFor)).containsExactly("a.example.org", "unlisted");
+        assertThat(names.stream().filter(policy.ofToken("gateway")::mayActFor))
+                .containsExactly("token:trader-1", "token:unlisted");
         assertThat(names).noneMatch(policy.ofToken("admin")::mayActFor);
         assertThat(policy.reserved()).isEmpty();
     }
