@@ -270,7 +270,8 @@ public final class InputPath {
         if (pipeline.isFull()) {
             return isCheckpointOverdue();
         }
-        return isCheckpointDue() || hasWaiting() && !isHeldBack();
+        boolean isCheckpointDue = isCheckpointDue();
+        return (isCheckpointDue || hasWaiting()) && !isHeldBack(isCheckpointDue);
     }
 
     private boolean isCheckpointDue() {
@@ -325,7 +326,7 @@ public final class InputPath {
             return versions.tryActivate(input -> append(List.of(input), null));
         }
         boolean isCheckpointDue = isCheckpointDue();
-        if (!isCheckpointDue && hasWaiting() && isHeldBack()) {
+        if ((isCheckpointDue || hasWaiting()) && isHeldBack(isCheckpointDue)) {
             return false;
         }
         // Read before the barrier, so that an input that arrives in between cannot precede the term's version marker.
@@ -351,15 +352,17 @@ public final class InputPath {
     }
 
     /**
-     * Whether the waiting inputs are too few for an entry. If so, schedules a recheck in case no release follows. At most one
+     * Whether the {@link Pipeline} delays the next entry. If so, schedules a recheck in case no release follows. At most one
      * recheck is pending, so a hold rarely costs a wake-up.
      */
-    private boolean isHeldBack() {
+    private boolean isHeldBack(boolean isCheckpointDue) {
         long nowNanos = nanoClock.getAsLong();
-        boolean isHeld = pipeline.holdsBack(waiting.size(), waiting.payloadBytes(), nowNanos)
-                && !timers.isDue(execution.progress());
+        Progress reached = execution.progress();
+        boolean isEarly = pipeline.awaitsExecution(reached.index(), nowNanos)
+                || !isCheckpointDue && pipeline.holdsBack(waiting.size(), waiting.payloadBytes(), nowNanos);
+        boolean isHeld = isEarly && !timers.isDue(reached);
         if (isHeld && !isRecheckPending) {
-            recheckNanos = nowNanos + Pipeline.HOLD_NANOS;
+            recheckNanos = pipeline.holdEndNanos();
             isRecheckPending = true;
             duty.signal();
         }
@@ -370,7 +373,7 @@ public final class InputPath {
     long sleepNanos() {
         observe(leaderInputs.nextTimestampNanos(0));
         long timerNanos = timers.sleepNanos();
-        return isRecheckPending ? Math.min(timerNanos, Pipeline.HOLD_NANOS) : timerNanos;
+        return isRecheckPending ? Math.min(timerNanos, recheckNanos - nanoClock.getAsLong()) : timerNanos;
     }
 
     private void observe(long logNanos) {
@@ -435,7 +438,7 @@ public final class InputPath {
         long index = execution.lastIndex();
         boolean isLogged = index > before;
         if (isLogged) {
-            pipeline.add(new EntryId(log.term(), index), startNanos);
+            pipeline.add(new EntryId(log.term(), index), inputs > 0, startNanos);
             leaderInputs.onLogged(own, index);
             downtime.onLogged(term, lastTimestampNanos, outage);
             if (own.get(0) instanceof Input.Decision) {

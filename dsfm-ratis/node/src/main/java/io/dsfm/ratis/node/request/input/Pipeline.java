@@ -10,6 +10,9 @@ import java.util.concurrent.TimeUnit;
  * <p>Pipelining hides latency only while entries do not queue. During {@link Congestion}, a small entry would only add
  * its fixed cost to the queue, so its inputs wait for a release or for more inputs.
  *
+ * <p>Nor does an entry help while the leader is executing an earlier one. Its inputs could not start yet, and its checkpoint
+ * would cover only a part of the earlier entry. Both wait, and then share one entry.
+ *
  * <p>Threading: any thread.
  */
 final class Pipeline {
@@ -19,7 +22,7 @@ final class Pipeline {
 
     static final int WORTHWHILE_BYTES = 32 << 10;
 
-    /** Inputs do not wait for an entry that is older than this. At that spacing, the cost of entries is negligible. */
+    /** Nothing waits for an entry that is older than this. At that spacing, the cost of entries is negligible. */
     static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private record Entry(EntryId id, long appendedNanos) {}
@@ -28,13 +31,20 @@ final class Pipeline {
     private final Congestion congestion = new Congestion();
     private final int limit;
 
+    /** The last entry that has more than a checkpoint. */
+    private long lastWorkIndex;
+
+    private long lastAppendedNanos;
+
     Pipeline(int limit) {
         this.limit = limit;
     }
 
     /** Adds an appended entry. Within a term, entries must be added in index order. */
-    synchronized void add(EntryId entry, long appendedNanos) {
+    synchronized void add(EntryId entry, boolean hasWork, long appendedNanos) {
         entries.add(new Entry(entry, appendedNanos));
+        lastWorkIndex = hasWork ? entry.index() : lastWorkIndex;
+        lastAppendedNanos = appendedNanos;
     }
 
     /** Drops the entries of other terms. They may have been truncated, and would then never be released. */
@@ -60,6 +70,16 @@ final class Pipeline {
         return inputs < entries.size() * WORTHWHILE_INPUTS
                 && bytes < (long) entries.size() * WORTHWHILE_BYTES
                 && congestion.isCongested()
-                && nowNanos - entries.getLast().appendedNanos() < HOLD_NANOS;
+                && nowNanos - holdEndNanos() < 0;
+    }
+
+    /** Whether the next entry should wait, because the leader has executed only those through {@code executedIndex}. */
+    synchronized boolean awaitsExecution(long executedIndex, long nowNanos) {
+        return executedIndex < lastWorkIndex && nowNanos - holdEndNanos() < 0;
+    }
+
+    /** When any hold ends at the latest. */
+    synchronized long holdEndNanos() {
+        return lastAppendedNanos + HOLD_NANOS;
     }
 }

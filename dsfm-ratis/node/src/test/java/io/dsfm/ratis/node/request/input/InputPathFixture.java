@@ -49,7 +49,7 @@ abstract class InputPathFixture implements LogWriter {
 
     InputPath created;
     byte[] lastEntry = {};
-    Progress mostAdvanced = progress(1, Versions.ANY);
+    Progress mostAdvanced = progress(Long.MAX_VALUE, Versions.ANY);
 
     @Nullable
     Progress level = progress(0, Versions.ANY);

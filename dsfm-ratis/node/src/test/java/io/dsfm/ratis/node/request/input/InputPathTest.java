@@ -8,6 +8,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.key.KeyUsage;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
@@ -110,6 +111,58 @@ final class InputPathTest extends InputPathFixture {
 
         assertThat(path.doWork()).isTrue();
         assertThat(path.sleepNanos()).isGreaterThan(Pipeline.HOLD_NANOS);
+    }
+
+    @Test
+    void inputsAndCheckpointsShareOneEntryOnceTheLeaderHasExecutedThePreviousOne() {
+        InputPath path = pathThatIsExecuting();
+        offer(path, input(2, 1));
+        due = new Input.Checkpoint(1, 1);
+        offer(path, input(3, 1));
+        assertThat(path.mayAppend()).isFalse();
+        assertThat(path.doWork()).isFalse();
+
+        mostAdvanced = progress(lastIndex, Versions.ANY);
+        due = new Input.Checkpoint(2, 2);
+
+        assertThat(path.mayAppend()).isTrue();
+        assertThat(path.doWork()).isTrue();
+        assertThat(withoutCheckpoint()).hasSize(2);
+        assertThat(InputBatchCodec.checkpoint(lastEntry)).isEqualTo(due);
+    }
+
+    @Test
+    void aResultDoesNotWaitLongForASlowCallInItsEntry() {
+        InputPath path = pathThatIsExecuting();
+        nanos += Pipeline.HOLD_NANOS - 5;
+        due = new Input.Checkpoint(1, 1);
+        assertThat(path.doWork()).isFalse();
+        assertThat(path.sleepNanos()).isEqualTo(5);
+
+        nanos += 5;
+
+        assertThat(path.doWork()).isTrue();
+        assertThat(InputBatchCodec.checkpoint(lastEntry)).isEqualTo(due);
+    }
+
+    @Test
+    void anInputDoesNotWaitForTheExecutionOfACheckpoint() {
+        InputPath path = pathThatIsExecuting();
+        mostAdvanced = progress(lastIndex, Versions.ANY);
+        due = new Input.Checkpoint(1, 1);
+        assertThat(path.doWork()).isTrue();
+
+        offer(path, input(2, 1));
+
+        assertThat(path.doWork()).isTrue();
+    }
+
+    private InputPath pathThatIsExecuting() {
+        InputPath path = path();
+        mostAdvanced = progress(lastIndex, Versions.ANY);
+        offer(path, input(1, 1));
+        assertThat(path.doWork()).isTrue();
+        return path;
     }
 
     @Test

@@ -125,7 +125,7 @@ class PipelineTest {
     }
 
     private void append() {
-        pipeline.add(new EntryId(1, ++index), nanos);
+        pipeline.add(new EntryId(1, ++index), true, nanos);
     }
 
     private boolean holdsBackOneInput() {
