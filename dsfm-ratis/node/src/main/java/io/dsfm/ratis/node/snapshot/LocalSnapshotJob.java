@@ -113,6 +113,7 @@ final class LocalSnapshotJob {
         return hasExceededCopy;
     }
 
+    /** How long the writing took, without the time for which it made room for other threads. */
     long writeNanos() {
         return writeNanos;
     }
@@ -212,7 +213,7 @@ final class LocalSnapshotJob {
             part.writeTo(directory.ofInstance(part.instance().ordinal()));
         }
         directory.recordBuild(buildOfVersion);
-        writeNanos = System.nanoTime() - startNanos;
+        writeNanos = System.nanoTime() - startNanos - steps.control().restedNanos();
     }
 
     /** Releases every part even if one fails. */

@@ -230,7 +230,7 @@ public final class Snapshots {
             }
         } else if (!isWaiting || !execution.isFit()) {
             // If no instance is trusted, this job fails the needs.
-            start(new WriteControl(true), leastNeeded(), false, SnapshotJob::freeze);
+            start(WriteControl.inBackground(), leastNeeded(), false, SnapshotJob::freeze);
         }
     }
 
@@ -434,7 +434,8 @@ public final class Snapshots {
         if (job != null || isClosed) {
             return;
         }
-        JobSteps steps = new JobSteps(execution, states, new WriteControl(true), leastNeeded());
+        WriteControl control = isOptional ? WriteControl.inBackground() : new WriteControl(true);
+        JobSteps steps = new JobSteps(execution, states, control, leastNeeded());
         startThread(() -> runLocal(steps, isOptional));
         job = new SnapshotJob(execution, store, steps, writers, trials, TrialRestores.Kind.NONE, false);
         isJobLocal = true;

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Paces, counts and cancels the writing of one large file, such as a snapshot.
@@ -11,7 +13,7 @@ import java.nio.channels.FileChannel;
  * <p>A paced file is fsynced in small steps. Otherwise the operating system would write it out in one burst, and an
  * fsync of the log would wait for all of it.
  *
- * <p>Threading: one thread writes; any thread may call the public methods.
+ * <p>Threading: one thread writes; any thread may count the bytes or cancel.
  */
 public final class WriteControl {
 
@@ -19,12 +21,29 @@ public final class WriteControl {
     private static final int FSYNC_BYTES = 1 << 20;
 
     private final boolean isPaced;
+    private final @Nullable Rests rests;
+    private long stepStartNanos = System.nanoTime();
     private volatile long bytes;
     private volatile boolean isCancelled;
 
     /** Creates the control. Pacing slows the writer down to the speed of the disk. */
     public WriteControl(boolean isPaced) {
+        this(isPaced, null);
+    }
+
+    private WriteControl(boolean isPaced, @Nullable Rests rests) {
         this.isPaced = isPaced;
+        this.rests = rests;
+    }
+
+    /** Creates a paced control for a file that no result waits for. Its writer also leaves most of a core to other threads. */
+    public static WriteControl inBackground() {
+        return new WriteControl(true, new Rests());
+    }
+
+    /** How long the writer has slept. Only for its own thread. */
+    public long restedNanos() {
+        return rests == null ? 0 : rests.totalNanos();
     }
 
     public long bytes() {
@@ -69,6 +88,16 @@ public final class WriteControl {
         if (isPaced && written == untilFsync) {
             file.force(false);
         }
+        if (rests != null) {
+            rest(rests);
+        }
         return written;
+    }
+
+    private void rest(Rests schedule) {
+        long stepEndNanos = System.nanoTime();
+        LockSupport.parkNanos(this, schedule.nanosAfter(stepEndNanos - stepStartNanos));
+        stepStartNanos = System.nanoTime();
+        schedule.onRested(stepStartNanos - stepEndNanos);
     }
 }
