@@ -1,11 +1,14 @@
 package io.dsfm.sample.matching.domain;
 
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /**
  * Decodes a command and performs all stateless validation. A reusable flyweight: it holds the fields of the last
  * command decoded, and fields that this command lacks are 0 or stale.
+ *
+ * <p>The enums of frequent commands are kept as their codes. Storing a reference in a long-lived object runs the garbage
+ * collector's write barrier, which in G1 includes a memory fence.
  *
  * <p>Threading: one thread. Does not allocate, except for an operator's name and where a method says so.
  */
@@ -14,14 +17,14 @@ public final class CommandDecoder {
     private static final byte NO_CODE = 0;
 
     private final byte[] name = new byte[Limits.MAX_NAME_BYTES];
-    private @Nullable CommandType type;
+    private byte code = NO_CODE;
     private int nameBytes;
     private int symbolId;
     private long orderId;
-    private Side side = Side.BUY;
-    private OrderType orderType = OrderType.LIMIT;
-    private TimeInForce timeInForce = TimeInForce.DAY;
-    private SelfTrade selfTrade = SelfTrade.ALLOWED;
+    private byte sideCode = Side.BUY.code();
+    private byte orderTypeCode = OrderType.LIMIT.code();
+    private byte timeInForceCode = TimeInForce.DAY.code();
+    private byte selfTradeCode = SelfTrade.ALLOWED.code();
     private long priceTicks;
     private long quantityLots;
     private long stopPriceTicks;
@@ -48,7 +51,7 @@ public final class CommandDecoder {
      * @return {@link RejectCode#NONE} if the command passed all stateless checks
      */
     public RejectCode decode(ByteBuffer input, int version) {
-        type = null;
+        code = NO_CODE;
         symbolId = 0;
         orderId = 0;
         int length = input.remaining();
@@ -60,7 +63,7 @@ public final class CommandDecoder {
         if (known == null || !known.existsIn(version)) {
             return RejectCode.UNKNOWN_CODE;
         }
-        type = known;
+        code = known.code();
         if (!(known.hasCaller() ? CallerName.isMessage(input) : known.hasSize(length))) {
             return RejectCode.WRONG_LENGTH;
         }
@@ -122,15 +125,15 @@ public final class CommandDecoder {
         if (decodedSelfTrade == null) {
             return RejectCode.INVALID_SELF_TRADE;
         }
-        side = decodedSide;
-        orderType = decodedType;
-        timeInForce = decodedTime;
-        selfTrade = decodedSelfTrade;
-        RejectCode termsCheck = combination();
-        return termsCheck == RejectCode.NONE ? quantities() : termsCheck;
+        sideCode = decodedSide.code();
+        orderTypeCode = decodedType.code();
+        timeInForceCode = decodedTime.code();
+        selfTradeCode = decodedSelfTrade.code();
+        RejectCode termsCheck = combination(decodedType, decodedTime);
+        return termsCheck == RejectCode.NONE ? quantities(decodedType, decodedTime) : termsCheck;
     }
 
-    private RejectCode combination() {
+    private static RejectCode combination(OrderType orderType, TimeInForce timeInForce) {
         if (orderType == OrderType.MARKET && timeInForce.mayRest()) {
             return RejectCode.MARKET_ORDER_CANNOT_REST;
         }
@@ -138,7 +141,7 @@ public final class CommandDecoder {
         return mayTakeLiquidity || timeInForce.mayRest() ? RejectCode.NONE : RejectCode.INVALID_COMBINATION;
     }
 
-    private RejectCode quantities() {
+    private RejectCode quantities(OrderType orderType, TimeInForce timeInForce) {
         if (!(orderType.hasPrice() ? isPrice(priceTicks) : priceTicks == NewOrder.NO_PRICE)) {
             return RejectCode.INVALID_PRICE;
         }
@@ -267,6 +270,7 @@ public final class CommandDecoder {
 
     /** The command type. Throws if the command code is unknown. */
     public CommandType type() {
+        CommandType type = CommandType.ofCode(code);
         if (type == null) {
             throw new IllegalStateException("no command was decoded: type=null");
         }
@@ -275,7 +279,7 @@ public final class CommandDecoder {
 
     /** The command code, or 0 if it is unknown. */
     public byte code() {
-        return type == null ? NO_CODE : type.code();
+        return code;
     }
 
     /** The symbol id; 0 if the command has none or has the wrong length. */
@@ -289,19 +293,19 @@ public final class CommandDecoder {
     }
 
     public Side side() {
-        return side;
+        return Objects.requireNonNull(Side.ofCode(sideCode));
     }
 
     public OrderType orderType() {
-        return orderType;
+        return Objects.requireNonNull(OrderType.ofCode(orderTypeCode));
     }
 
     public TimeInForce timeInForce() {
-        return timeInForce;
+        return Objects.requireNonNull(TimeInForce.ofCode(timeInForceCode));
     }
 
     public SelfTrade selfTrade() {
-        return selfTrade;
+        return Objects.requireNonNull(SelfTrade.ofCode(selfTradeCode));
     }
 
     /** The limit price, or {@link NewOrder#NO_PRICE}. */
@@ -349,7 +353,7 @@ public final class CommandDecoder {
 
     /** Whether the new order needs the long form of the message. */
     public boolean isLong() {
-        return (stopPriceTicks | displayLots | deadlineNanos | selfTrade.code()) != 0;
+        return (stopPriceTicks | displayLots | deadlineNanos | selfTradeCode) != 0;
     }
 
     public SymbolState state() {
@@ -390,15 +394,15 @@ public final class CommandDecoder {
                 new NewOrder(
                         symbolId,
                         orderId,
-                        side,
-                        orderType,
-                        timeInForce,
+                        side(),
+                        orderType(),
+                        timeInForce(),
                         priceTicks,
                         quantityLots,
                         stopPriceTicks,
                         displayLots,
                         deadlineNanos,
-                        selfTrade);
+                        selfTrade());
             case CANCEL -> new Cancel(orderId, quantityLots);
             case CONFIGURE -> new Configure(symbolId, feed, stepTicks, lowestTicks, highestTicks);
             case SET_STATE -> new SetState(symbolId, state);

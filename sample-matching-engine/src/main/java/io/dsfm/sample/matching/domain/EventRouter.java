@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class EventRouter {
 
     private final Venue venue;
-    /** The current input, or null if its events have no audience, as in version 2. */
-    private @Nullable InputContext context;
+    /** Whether the events of the current input have audiences, which those of version 2 do not. */
+    private boolean hasAudiences;
 
     private long senderId;
 
@@ -22,18 +22,17 @@ final class EventRouter {
         this.venue = venue;
     }
 
-    void begin(InputContext input, long traderId) {
-        context = venue.hasAudiences() ? input : null;
+    void begin(long traderId) {
+        hasAudiences = venue.hasAudiences();
         senderId = traderId;
     }
 
     boolean hasAudiences() {
-        return context != null;
+        return hasAudiences;
     }
 
-    void send(Outputs outputs, EventType type, byte[] bytes, int length) {
-        InputContext input = context;
-        if (input != null) {
+    void send(Outputs outputs, @Nullable InputContext input, EventType type, byte[] bytes, int length) {
+        if (hasAudiences && input != null) {
             try {
                 address(input, outputs, type, bytes, length);
                 return;
@@ -41,7 +40,8 @@ final class EventRouter {
                 if (isRunByDsfm(input)) {
                     throw e; // a wrapper drops audiences, and must not make private events public
                 }
-                context = null; // a program for DSFM 1.0 calls the engine itself, and expects the events of version 2
+                hasAudiences =
+                        false; // a program for DSFM 1.0 calls the engine itself, and expects the events of version 2
             }
         }
         if (type != EventType.MASS_CANCELLED) { // version 2 has the command, but not this event

@@ -4,6 +4,7 @@ import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +33,16 @@ public final class ResultPublisher {
     private final CommandDecoder command;
     private final Venue venue;
     private final EventRouter router;
-    /** Null between inputs, so that stray output throws. */
-    private @Nullable Outputs outputs;
+    /** Use {@link #outputs()}, so that stray output between inputs throws. */
+    private @Nullable Outputs lastOutputs;
+
+    private boolean isInInput;
 
     /** Null in a variant that implements only version 2. */
     private @Nullable InputContext context;
 
     private long clientId;
     private long takerLeftLots;
-    private Side takerSide = Side.BUY;
     private boolean hasEvents;
 
     /** Creates a publisher for a variant that implements only version 2. */
@@ -76,15 +78,17 @@ public final class ResultPublisher {
     /** Starts the output of the current command, and returns the sender's trader id. */
     public long begin(InputContext input, Outputs sink) {
         begin(venue.traderId(input), sink);
-        context = input;
-        router.begin(input, clientId);
+        if (context != input) { // see open
+            context = input;
+        }
+        router.begin(clientId);
         return clientId;
     }
 
     /** Starts the output of the current command, in a variant that implements only version 2. */
     public void begin(long sender, Outputs sink) {
         clientId = sender;
-        outputs = sink;
+        open(sink);
     }
 
     /** Starts the output of a timer, which has no reply. */
@@ -95,14 +99,29 @@ public final class ResultPublisher {
 
     /** Starts the output of a timer, in a variant that implements only version 2. */
     public void beginTimer(Outputs sink) {
-        outputs = sink;
+        open(sink);
     }
 
     public void endTimer() {
         if (context != null && hasEvents) {
             venue.onChanged(context);
         }
-        outputs = null;
+        isInInput = false;
+    }
+
+    /** DSFM reuses its objects for the next input. Storing them again would only run the collector's write barrier. */
+    private void open(Outputs sink) {
+        if (lastOutputs != sink) {
+            lastOutputs = sink;
+        }
+        isInInput = true;
+    }
+
+    private Outputs outputs() {
+        if (!isInInput || lastOutputs == null) {
+            throw new IllegalStateException("output outside of an input: call begin or beginTimer first");
+        }
+        return lastOutputs;
     }
 
     public void symbolAdded() {
@@ -191,7 +210,6 @@ public final class ResultPublisher {
         BigEndian.putLong(filled, 32, orderId);
         BigEndian.putInt(filled, 64, symbolId);
         filled[68] = side.code();
-        takerSide = side;
     }
 
     /** Sets the maker of the next fill, and its remaining quantity after that fill. */
@@ -227,6 +245,7 @@ public final class ResultPublisher {
         System.arraycopy(filled, isMaker ? 0 : 24, bytes, 0, 16); // clientId and orderId
         BigEndian.putLong(bytes, 16, isMaker ? BigEndian.getLong(filled, 16) : takerLeftLots);
         System.arraycopy(filled, TRADE_OFFSET, bytes, 24, EventType.PUBLIC_TRADE.sizeBytes());
+        Side takerSide = Objects.requireNonNull(Side.ofCode(filled[68]));
         bytes[52] = (isMaker ? takerSide.opposite() : takerSide).code();
         bytes[53] = (byte) (isMaker ? 1 : 0);
         publish(EventType.OWN_FILL, bytes);
@@ -323,11 +342,11 @@ public final class ResultPublisher {
     }
 
     public void scheduleTimer(long timerId, long deadlineNanos) {
-        outputs.scheduleTimer(timerId, deadlineNanos);
+        outputs().scheduleTimer(timerId, deadlineNanos);
     }
 
     public void cancelTimer(long timerId) {
-        outputs.cancelTimer(timerId);
+        outputs().cancelTimer(timerId);
     }
 
     /** Finishes an accepted command with its reply. */
@@ -357,7 +376,7 @@ public final class ResultPublisher {
 
     private void publish(EventType type, byte[] bytes, int length) {
         hasEvents = true;
-        router.send(outputs, type, bytes, length);
+        router.send(outputs(), context, type, bytes, length);
     }
 
     private void writeReply(RejectCode code, int symbolId, long filledLots, long restingLots, long cancelledLots) {
@@ -369,7 +388,7 @@ public final class ResultPublisher {
         BigEndian.putLong(bytes, 16, filledLots);
         BigEndian.putLong(bytes, 24, restingLots);
         BigEndian.putLong(bytes, 32, cancelledLots);
-        outputs.reply(bytes, 0, Reply.SIZE_BYTES);
-        outputs = null;
+        outputs().reply(bytes, 0, Reply.SIZE_BYTES);
+        isInInput = false;
     }
 }

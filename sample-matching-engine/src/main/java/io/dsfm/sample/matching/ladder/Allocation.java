@@ -84,7 +84,7 @@ final class Allocation {
             }
             if (!records.isSelfTrade(maker, incoming)) {
                 allocateShown(maker);
-            } else if (incoming.selfTrade == SelfTrade.CANCEL_NEWEST) {
+            } else if (incoming.selfTrade() == SelfTrade.CANCEL_NEWEST) {
                 return false;
             }
         }

@@ -29,19 +29,39 @@ final class Chunk {
         return low;
     }
 
-    void insert(int position, long key, int level) {
-        int moved = size - position;
-        System.arraycopy(keys, position, keys, position + 1, moved);
-        System.arraycopy(levels, position, levels, position + 1, moved);
+    /**
+     * Adds a key that is not there yet; the chunk must have room. Like {@link #remove}, it searches from the end while it
+     * shifts. Most changes are near the best price, where that is faster than a binary search and two array copies.
+     */
+    void insert(long key, int level) {
+        int position = size;
+        while (position > 0 && keys[position - 1] > key) {
+            keys[position] = keys[position - 1];
+            levels[position] = levels[position - 1];
+            position--;
+        }
         keys[position] = key;
         levels[position] = level;
         size++;
     }
 
-    void remove(int position) {
-        int moved = size - position - 1;
-        System.arraycopy(keys, position + 1, keys, position, moved);
-        System.arraycopy(levels, position + 1, levels, position, moved);
+    /** Removes a key, which must be there. */
+    void remove(long key) {
+        int position = size - 1;
+        long movedKey = keys[position];
+        int movedLevel = levels[position];
+        while (position > 0 && movedKey > key) {
+            position--;
+            long replacedKey = keys[position];
+            int replacedLevel = levels[position];
+            keys[position] = movedKey;
+            levels[position] = movedLevel;
+            movedKey = replacedKey;
+            movedLevel = replacedLevel;
+        }
+        if (movedKey != key) {
+            throw new IllegalStateException("a level is not on the ladder: key=" + key);
+        }
         size--;
     }
 

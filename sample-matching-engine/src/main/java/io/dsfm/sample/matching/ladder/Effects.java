@@ -30,7 +30,7 @@ record Effects(State state, ResultPublisher results) {
         if (incoming.timerId > 0) {
             results.cancelTimer(incoming.timerId);
         }
-        results.replaced(symbolId, incoming.side, false);
+        results.replaced(symbolId, incoming.side(), false);
         prepare(incoming);
         state.orders.move(order, incoming);
         if (incoming.timerId > 0) {
@@ -74,7 +74,7 @@ record Effects(State state, ResultPublisher results) {
     /** Cancels the remainder of an incoming order, which is not in the book. */
     void cancelRemainder(Incoming incoming, int symbolId, CancelReason reason) {
         incoming.cancelledLots = incoming.leftLots;
-        results.order(incoming.clientId, incoming.orderId, symbolId, incoming.side)
+        results.order(incoming.clientId, incoming.orderId, symbolId, incoming.side())
                 .cancelled(reason, incoming.leftLots, 0);
         incoming.leftLots = 0;
     }

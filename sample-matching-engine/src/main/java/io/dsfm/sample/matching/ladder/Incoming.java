@@ -8,6 +8,7 @@ import io.dsfm.sample.matching.domain.SelfTrade;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.SnapshotReader;
 import io.dsfm.sample.matching.domain.TimeInForce;
+import java.util.Objects;
 
 /**
  * A reusable holder for an order outside the book: one being matched, about to be added, or just read from its record.
@@ -18,7 +19,9 @@ final class Incoming {
 
     long clientId;
     long orderId;
-    Side side = Side.BUY;
+    /** Not a reference, because storing one would run the garbage collector's write barrier for every order. */
+    private byte sideCode = Side.BUY.code();
+
     int flags;
     /** 0 for a market order. */
     long priceTicks;
@@ -40,7 +43,6 @@ final class Incoming {
 
     boolean mayRest;
     boolean isFillOrKill;
-    SelfTrade selfTrade = SelfTrade.ALLOWED;
 
     /* The outcome, for the reply. */
     long filledLots;
@@ -50,9 +52,8 @@ final class Incoming {
     void loadNew(CommandDecoder command, long sender, long number, long initialFilledLots) {
         clientId = sender;
         orderId = command.orderId();
-        side = command.side();
-        selfTrade = command.selfTrade();
-        flags = OrderFlags.of(selfTrade, command.orderType() == OrderType.POST_ONLY);
+        side(command.side());
+        flags = OrderFlags.of(command.selfTrade(), command.orderType() == OrderType.POST_ONLY);
         priceTicks = command.priceTicks();
         leftLots = command.quantityLots();
         totalFilledLots = initialFilledLots;
@@ -68,7 +69,7 @@ final class Incoming {
     void loadRestored(SnapshotReader reader) {
         clientId = reader.clientId();
         orderId = reader.orderId();
-        side = reader.side();
+        side(reader.side());
         flags = reader.flags();
         priceTicks = reader.priceTicks();
         leftLots = reader.leftLots();
@@ -79,6 +80,18 @@ final class Incoming {
         displayLots = reader.displayLots();
         deadlineNanos = reader.deadlineNanos();
         timerId = reader.timerId();
+    }
+
+    Side side() {
+        return Objects.requireNonNull(Side.ofCode(sideCode));
+    }
+
+    void side(Side side) {
+        sideCode = side.code();
+    }
+
+    SelfTrade selfTrade() {
+        return OrderFlags.selfTrade(flags);
     }
 
     void fill(long lots) {
@@ -94,7 +107,6 @@ final class Incoming {
 
     /** Prepares a replaced or triggered order for matching, and clears its stop price. */
     void activate() {
-        selfTrade = OrderFlags.selfTrade(flags);
         stopPriceTicks = 0;
         isFillOrKill = false;
         mayRest = priceTicks > 0;

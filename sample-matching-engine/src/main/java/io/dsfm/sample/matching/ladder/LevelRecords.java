@@ -19,7 +19,7 @@ class LevelRecords {
 
     /* The words of a record. */
     private static final int LOTS = 0;
-    /** The ladder in the upper half, the order count in the lower. */
+    /** The ladder in the upper half, {@link #DEFERRED} and the order count in the lower. */
     private static final int LADDER_COUNT = 1;
     /** The first order in the upper half, the last in the lower. */
     private static final int ENDS = 2;
@@ -27,6 +27,8 @@ class LevelRecords {
     private static final int KEY = 3;
 
     private static final long FREE = -1L << 32;
+    private static final long DEFERRED = 1L << 31;
+    private static final int COUNT_MASK = Integer.MAX_VALUE;
     private static final long EMPTY_QUEUE = 0;
 
     private long[][] pages = new long[0][];
@@ -94,7 +96,20 @@ class LevelRecords {
     /** Whether the level is on a ladder but has no orders. */
     boolean isEmpty(int level) {
         long ladderAndCount = page(level)[offset(level) + LADDER_COUNT];
-        return (int) ladderAndCount == 0 && ladderAndCount != FREE;
+        return (ladderAndCount & COUNT_MASK) == 0 && ladderAndCount != FREE;
+    }
+
+    /** Whether {@link Levels} has noted that it must remove the level later if it is empty then. */
+    boolean isDeferred(int level) {
+        return (page(level)[offset(level) + LADDER_COUNT] & DEFERRED) != 0;
+    }
+
+    void defer(int level) {
+        page(level)[offset(level) + LADDER_COUNT] |= DEFERRED;
+    }
+
+    void endDeferral(int level) {
+        page(level)[offset(level) + LADDER_COUNT] &= ~DEFERRED;
     }
 
     long key(int level) {
@@ -106,7 +121,7 @@ class LevelRecords {
     }
 
     int count(int level) {
-        return (int) page(level)[offset(level) + LADDER_COUNT];
+        return (int) page(level)[offset(level) + LADDER_COUNT] & COUNT_MASK;
     }
 
     int first(int level) {
@@ -160,7 +175,7 @@ class LevelRecords {
         long[] page = page(level);
         int offset = offset(level);
         page[offset + LOTS] += lots;
-        // The count is never negative, so it cannot borrow from the upper half.
+        // The count is never negative, so it cannot borrow from the bits above it.
         page[offset + LADDER_COUNT] += orders;
     }
 

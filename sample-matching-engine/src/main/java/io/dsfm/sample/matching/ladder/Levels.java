@@ -17,7 +17,7 @@ final class Levels extends LevelRecords {
     static final int LADDERS = 4;
 
     /** The maximum number of empty levels retained. */
-    static final int MAX_EMPTIED = 64;
+    static final int MAX_EMPTIED = 256;
 
     private final LevelCache cache = new LevelCache(this);
     private PriceLadder[] ladders = new PriceLadder[4 * LADDERS];
@@ -26,7 +26,8 @@ final class Levels extends LevelRecords {
 
     /**
      * A ring of recently emptied levels whose removal is deferred. If an order soon arrives at one of them, this saves
-     * a removal and an insertion, both of which have unpredictable branches.
+     * a removal and an insertion, both of which have unpredictable branches. A level that is in the ring does not enter
+     * it again, so that a few busy levels do not push out each other and the rest.
      */
     private final int[] emptied = new int[MAX_EMPTIED];
 
@@ -91,6 +92,7 @@ final class Levels extends LevelRecords {
     int add(PriceLadder ladder, long key) {
         int level = take(ladder.ordinal(), key);
         ladder.insert(key, level);
+        cache.put(ladder.ordinal(), key, level);
         return level;
     }
 
@@ -103,12 +105,25 @@ final class Levels extends LevelRecords {
             removeBest(ladder);
             return;
         }
+        if (isDeferred(level)) {
+            return;
+        }
         int oldest = emptied[nextEmptied];
         emptied[nextEmptied] = level;
         nextEmptied = nextEmptied + 1 & MAX_EMPTIED - 1;
-        if (oldest != level && oldest != RecordPool.NONE && isEmpty(oldest)) {
-            ladder(ladderOf(oldest)).remove(key(oldest));
-            free(oldest);
+        if (oldest != level && oldest != RecordPool.NONE) {
+            evict(oldest);
+        }
+        defer(level);
+    }
+
+    /** Handles a level that left the ring. It may have orders again, or its record may have been freed or reused. */
+    private void evict(int level) {
+        if (isEmpty(level)) {
+            ladder(ladderOf(level)).remove(key(level));
+            free(level);
+        } else {
+            endDeferral(level);
         }
     }
 

@@ -43,10 +43,10 @@ final class Matcher {
 
     /** Matches an order whose ACCEPTED, REPLACED or TRIGGERED event has been published. */
     void match(Book book, Incoming incoming) {
-        PriceLadder makers = book.makers(incoming.side);
+        PriceLadder makers = book.makers(incoming.side());
         long limitTicks = incoming.priceTicks;
         if (limitTicks == 0) {
-            limitTicks = switch (incoming.side) {
+            limitTicks = switch (incoming.side()) {
                 case BUY -> book.terms().highestTicks();
                 case SELL -> book.terms().lowestTicks();
             };
@@ -59,7 +59,7 @@ final class Matcher {
         trade(book, incoming, makers, limitKey);
         if (incoming.leftLots > 0) {
             if (incoming.mayRest) {
-                effects.enter(book.ladder(incoming.side), incoming);
+                effects.enter(book.ladder(incoming.side()), incoming);
             } else {
                 effects.cancelRemainder(incoming, book.symbolId, CancelReason.IMMEDIATE_OR_CANCEL);
             }
@@ -103,7 +103,7 @@ final class Matcher {
                 effects.cancelWhole(maker, CancelReason.EXPIRED);
             } else if (!state.records.isSelfTrade(maker, incoming)) {
                 tradeShown(book, incoming, makers, maker);
-            } else if (incoming.selfTrade == SelfTrade.CANCEL_OLDEST) {
+            } else if (incoming.selfTrade() == SelfTrade.CANCEL_OLDEST) {
                 effects.cancelWhole(maker, CancelReason.SELF_TRADE);
             } else {
                 effects.cancelRemainder(incoming, book.symbolId, CancelReason.SELF_TRADE);

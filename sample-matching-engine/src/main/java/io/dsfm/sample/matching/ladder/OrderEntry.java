@@ -53,12 +53,12 @@ final class OrderEntry {
         results.accepted();
         if (incoming.stopPriceTicks == 0) {
             matcher.match(book, incoming);
-        } else if (book.isReached(incoming.side, incoming.stopPriceTicks)) {
+        } else if (book.isReached(incoming.side(), incoming.stopPriceTicks)) {
             incoming.stopPriceTicks = 0;
-            results.triggered(clientId, incoming.orderId, book.symbolId, incoming.side);
+            results.triggered(clientId, incoming.orderId, book.symbolId, incoming.side());
             matcher.match(book, incoming);
         } else {
-            effects.enter(book.waiting(incoming.side), incoming);
+            effects.enter(book.waiting(incoming.side()), incoming);
         }
         triggers.settle(book, nowNanos);
         effects.reply(book.symbolId, incoming);
@@ -188,7 +188,9 @@ final class OrderEntry {
 
     private RejectCode checkResubmitted(Book book) {
         RejectCode code = checkTerms(book, command.priceTicks(), 0);
-        return code == RejectCode.NONE ? checkTrade(book, incoming.side, OrderFlags.isPostOnly(incoming.flags)) : code;
+        return code == RejectCode.NONE
+                ? checkTrade(book, incoming.side(), OrderFlags.isPostOnly(incoming.flags))
+                : code;
     }
 
     private void reduce(int order) {
@@ -196,16 +198,16 @@ final class OrderEntry {
         incoming.restingLots = command.quantityLots();
         state.orders.change(
                 order, command.quantityLots(), Math.min(state.records.shownLots(order), command.quantityLots()));
-        results.replaced(state.orders.ladderOf(order).symbolId(), incoming.side, true);
+        results.replaced(state.orders.ladderOf(order).symbolId(), incoming.side(), true);
     }
 
     private void resubmit(Book book, int order) {
         incoming.activate();
         incoming.priceTicks = command.priceTicks();
         incoming.leftLots = command.quantityLots();
-        if (Matcher.wouldTrade(book.makers(incoming.side), incoming.priceTicks)) {
+        if (Matcher.wouldTrade(book.makers(incoming.side()), incoming.priceTicks)) {
             effects.leave(order);
-            results.replaced(book.symbolId, incoming.side, false);
+            results.replaced(book.symbolId, incoming.side(), false);
             matcher.match(book, incoming);
         } else {
             effects.move(order, book.symbolId, incoming);

@@ -84,7 +84,7 @@ final class OrderRecords {
 
     /** Whether the incoming order's self-trade mode forbids a trade with this maker. */
     boolean isSelfTrade(int maker, Incoming incoming) {
-        return incoming.selfTrade != SelfTrade.ALLOWED && get(maker, CLIENT_ID) == incoming.clientId;
+        return incoming.selfTrade() != SelfTrade.ALLOWED && get(maker, CLIENT_ID) == incoming.clientId;
     }
 
     private static int flags(long lots) {

@@ -73,7 +73,7 @@ final class Orders {
     void load(int order, Incoming into) {
         records.load(order, into);
         PriceLadder ladder = ladderOf(order);
-        into.side = ladder.side();
+        into.side(ladder.side());
         if (!ladder.isWaiting()) {
             into.priceTicks = ladder.priceTicks(levels.key(records.level(order)));
         }

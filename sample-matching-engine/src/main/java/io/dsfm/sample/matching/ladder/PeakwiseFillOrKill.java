@@ -70,7 +70,7 @@ final class PeakwiseFillOrKill {
             if (round == 0) {
                 met++;
             }
-            isDecided = !isExpired && incoming.selfTrade == SelfTrade.CANCEL_NEWEST;
+            isDecided = !isExpired && incoming.selfTrade() == SelfTrade.CANCEL_NEWEST;
             return false;
         }
         met++;

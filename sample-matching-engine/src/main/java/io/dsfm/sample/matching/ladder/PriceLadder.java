@@ -119,11 +119,8 @@ final class PriceLadder {
             index = chunkOf(key);
         }
         Chunk chunk = chunks[index];
-        int position = chunk.lowerBound(key);
-        chunk.insert(position, key, level);
-        if (position == 0) {
-            firstKeys[index] = key;
-        }
+        chunk.insert(key, level);
+        firstKeys[index] = chunk.keys[0];
         if (key > bestKey) {
             bestKey = key;
             bestLevel = level;
@@ -138,14 +135,8 @@ final class PriceLadder {
         }
         int index = chunkOf(key);
         Chunk chunk = chunks[index];
-        int position = chunk.lowerBound(key);
-        if (position == chunk.size || chunk.keys[position] != key) {
-            throw new IllegalStateException("a level is not on the ladder: key=" + key + ", side=" + side);
-        }
-        chunk.remove(position);
-        if (position == 0) {
-            firstKeys[index] = chunk.keys[0];
-        }
+        chunk.remove(key);
+        firstKeys[index] = chunk.keys[0];
         mergeIfSmall(index);
     }
 

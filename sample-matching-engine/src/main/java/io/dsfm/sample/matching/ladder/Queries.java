@@ -50,7 +50,7 @@ record Queries(State state) implements BookView {
         return new Answer.Order(
                 new OrderKey(order.clientId, order.orderId),
                 state.orders.ladderOf(handle).symbolId(),
-                order.side,
+                order.side(),
                 order.priceTicks,
                 order.leftLots,
                 state.records.shownLots(handle),

@@ -63,7 +63,7 @@ final class Triggers {
             return;
         }
         effects.leave(order);
-        results.triggered(triggered.clientId, triggered.orderId, book.symbolId, triggered.side);
+        results.triggered(triggered.clientId, triggered.orderId, book.symbolId, triggered.side());
         triggered.activate();
         if (state.couldOverflow(triggered.leftLots)) {
             effects.cancelRemainder(triggered, book.symbolId, CancelReason.COUNTER_OVERFLOW);

@@ -16,7 +16,7 @@
  *
  * <p>Memory depends on peak usage and not on prices: at most 80 bytes per order, and 104 more per extension, per trader
  * with orders and per symbol in which it has them. A level takes 32 bytes plus 48 in chunks and 24 in the directory,
- * counting the 64 empty levels that may be retained. The fixed cost is one page of each kind (about 1 MB in all), a
+ * counting the 256 empty levels that may be retained. The fixed cost is one page of each kind (about 1 MB in all), a
  * 1.5 KB chunk per side in use, and about 530 KB at startup.
  *
  * <p>With non-adversarial ids, the index takes 32 bytes per order, and one resize moves at most one of its 64 segments.

@@ -38,7 +38,7 @@ public final class BareLadder implements BareBook {
         }
         incoming.clientId = CLIENT_ID;
         incoming.orderId = orderId;
-        incoming.side = side;
+        incoming.side(side);
         incoming.flags = 0;
         incoming.priceTicks = priceTicks;
         incoming.leftLots = lots;
@@ -95,7 +95,7 @@ public final class BareLadder implements BareBook {
         state.orders.load(order, incoming);
         incoming.activate();
         incoming.priceTicks = priceTicks;
-        if (Matcher.wouldTrade(book.makers(incoming.side), priceTicks)) {
+        if (Matcher.wouldTrade(book.makers(incoming.side()), priceTicks)) {
             effects.leave(order);
             matcher.match(book, incoming);
         } else {
