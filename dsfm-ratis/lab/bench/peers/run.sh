@@ -19,7 +19,7 @@ usage: run.sh [SYSTEM...] [OPTION...]
   --state MIB        with --operations: the size of the state (default: 256)
   --network          latency with a delay between the nodes, and a service that takes time
   --delay MICROS     with --network: the one-way delay (default: 250)
-  --work MICROS      with --network: the service's CPU time per request (default: 200)
+  --work MICROS      the service's CPU time per request (default: 0; with --network: 200)
   --rate N           requests per second of --operations (default: 5000) or --network (500)
   --seconds N        the duration of each load (default: 3), or of --operations (300)
   --loads LIST       without --operations or --network: the loads to warm up with and measure, such as closed-1,window-64,open-5000
@@ -49,7 +49,7 @@ root=${here%/dsfm-ratis/lab/bench/peers}
 java=${BENCH_JAVA:-java}
 results=$here/target/results.jsonl
 action=measure mode=full setups='' repeat=1 wait_quiet=30 failover_rate='' external='' state='' rate=''
-delay=250 work=200 network_option='' warm_up='' loads='' seconds=''
+delay=250 work='' network_option='' warm_up='' loads='' seconds=''
 systems=() properties=() isolate=()
 while (($#)); do
     case $1 in
@@ -68,7 +68,7 @@ while (($#)); do
             ;;
         --state) state=$2 && shift ;;
         --delay) delay=$2 network_option=$1 && shift ;;
-        --work) work=$2 network_option=$1 && shift ;;
+        --work) work=$2 && shift ;;
         --loads) properties+=("-Dbench.loads=$2") && loads=$2 && shift ;;
         --seconds) properties+=("-Dbench.seconds=$2") && seconds=$2 && shift ;;
         --rate) properties+=("-Dbench.rate=$2") && rate=$2 && shift ;;
@@ -90,6 +90,7 @@ done
 [[ -z $state || $mode == operations ]] || fail "--state needs --operations"
 [[ -z $rate || $mode == operations || $mode == network ]] || fail "--rate needs --operations or --network"
 [[ -z $network_option || $mode == network ]] || fail "$network_option needs --network"
+[[ -z $work || $mode == full || $mode == network ]] || fail "--work cannot be combined with --$mode"
 [[ -z $warm_up || $mode == full || $mode == network ]] || fail "--warm-up cannot be combined with --$mode"
 [[ -z $loads || $mode == full || $mode == quick ]] || fail "--loads cannot be combined with --$mode"
 [[ -z $seconds || $mode != quick ]] || fail "--seconds cannot be combined with --quick"
@@ -121,9 +122,11 @@ prepare_network() {
     isolate=("$here/network/isolate.sh" "$directory")
     problem=$("${isolate[@]}" "$directory/delay-line" line "$delay" 2>&1 >/dev/null </dev/null) ||
         fail "cannot set up the delay: $problem; --network needs root or unprivileged user namespaces, and veth devices"
-    properties+=("-Dbench.network.directory=$directory" "-Dbench.delay.micros=$delay" "-Dbench.work.micros=$work")
+    properties+=("-Dbench.network.directory=$directory" "-Dbench.delay.micros=$delay")
 }
 
+[[ $mode != network ]] || work=${work:-200}
+properties+=("-Dbench.work.micros=${work:-0}")
 [[ $mode != network || $action != measure ]] || prepare_network
 
 # Whether a module's class path is complete, and newer than all sources.

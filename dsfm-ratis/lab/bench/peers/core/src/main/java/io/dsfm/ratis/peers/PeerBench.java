@@ -62,6 +62,8 @@ public final class PeerBench {
         commonFields.put("mode", mode);
         if (setup.kind() == Setup.Kind.NETWORK) {
             commonFields.put("delayMicros", DelayLine.DELAY_MICROS);
+        }
+        if (setup.kind() == Setup.Kind.NETWORK || Work.MICROS > 0) {
             commonFields.put("workMicros", Work.MICROS);
         }
         Integer warmUpSeconds = Integer.getInteger(WARM_UP_PROPERTY);
@@ -111,7 +113,8 @@ public final class PeerBench {
 
     private static boolean isPartOf(String mode, Setup setup) {
         return switch (setup.kind()) {
-            case LOAD, FAILOVER -> mode.equals("quick") || mode.equals("full");
+            case LOAD -> mode.equals("quick") || mode.equals("full");
+            case FAILOVER -> Work.MICROS == 0 && (mode.equals("quick") || mode.equals("full"));
             case OPERATIONS -> mode.equals("operations");
             case NETWORK -> mode.equals("network");
         };

@@ -185,14 +185,17 @@ public final class Summary {
         }
     }
 
-    /** Runs with an explicit warm-up get their own row, because they are not comparable with the others. */
+    /** Runs with an explicit warm-up or with work get their own row, because they are not comparable with the others. */
     static List<Results> bySetup(Results selected) {
-        return selected.groupBy("peer", Results.SETUP, "warmUpSeconds", "durability");
+        return selected.groupBy("peer", Results.SETUP, "warmUpSeconds", "workMicros", "durability");
     }
 
     static String title(Results setup) {
         String warmUp = setup.text("warmUpSeconds");
-        return setup.setup() + (warmUp.isEmpty() ? "" : ", " + warmUp + " s warm-up");
+        String work = setup.text("mode").equals("network") ? "" : setup.text("workMicros");
+        return setup.setup()
+                + (work.isEmpty() ? "" : ", " + work + " us of work")
+                + (warmUp.isEmpty() ? "" : ", " + warmUp + " s warm-up");
     }
 
     /** The columns that identify a setup. */

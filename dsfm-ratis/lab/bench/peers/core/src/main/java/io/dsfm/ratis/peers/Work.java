@@ -9,7 +9,7 @@ public final class Work {
     /** The system property with the service's work per request. */
     static final String PROPERTY = "bench.work.micros";
 
-    static final int MICROS = Integer.getInteger(PROPERTY, 0);
+    public static final int MICROS = Integer.getInteger(PROPERTY, 0);
 
     /** A request that starts with this number needs no work. */
     static final long SKIP = 0;

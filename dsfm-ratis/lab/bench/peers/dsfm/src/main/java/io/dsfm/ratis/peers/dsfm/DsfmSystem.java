@@ -10,6 +10,7 @@ import io.dsfm.ratis.peers.Setup;
 import io.dsfm.ratis.peers.Setup.Durability;
 import io.dsfm.ratis.peers.Setup.Extent;
 import io.dsfm.ratis.peers.SystemUnderTest;
+import io.dsfm.ratis.peers.Work;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,14 @@ public final class DsfmSystem implements SystemUnderTest {
     @Override
     public List<Setup> setups() {
         List<Setup> setups = new ArrayList<>();
+        if (Work.MICROS > 0) { // the counters do no work
+            for (Release level : Release.values()) {
+                setups.add(Setup.load(title(level, 1), durability(level), table(level))
+                        .comparedAt(comparedAt(level)));
+                setups.add(Setup.network(title(level, 1), comparedAt(level), table(level)));
+            }
+            return setups;
+        }
         for (Release level : Release.values()) {
             for (int instances = 1; instances <= COUNTERS.size(); instances++) {
                 Setup setup = Setup.load(title(level, instances), durability(level), counters(level, instances))
