@@ -136,6 +136,16 @@ final class Group implements AutoCloseable {
         return answers;
     }
 
+    /** Makes all nodes take a snapshot at once, as they do when one is due. */
+    CompletableFuture<Void> snapshotAll() {
+        List<CompletableFuture<?>> snapshots = new ArrayList<>();
+        for (HostPort address : clientAddresses) {
+            NodeClient client = NodeClient.connect(address, NAME, tls, TIMEOUT);
+            snapshots.add(client.snapshot().whenCompleteAsync((taken, failure) -> client.close()));
+        }
+        return CompletableFuture.allOf(snapshots.toArray(CompletableFuture<?>[]::new));
+    }
+
     /** The index of the last entry in the longest log. */
     long lastIndex() {
         return askAll(NodeClient::status).stream()

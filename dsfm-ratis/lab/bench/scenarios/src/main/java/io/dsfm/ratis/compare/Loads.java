@@ -35,6 +35,7 @@ final class Loads implements AutoCloseable {
     private static final StrictLoad SINGLE = StrictLoad.closed(1);
     private static final StrictLoad COUNTER_PEAK = StrictLoad.closed(1_024);
     private static final StrictLoad LEDGER_PEAK = StrictLoad.closed(1_000);
+    private static final StrictLoad LEDGER_TRICKLE = StrictLoad.open(300, Group.WINDOW);
     private static final StrictLoad DURING_DEPLOY = StrictLoad.open(10_000, Group.WINDOW);
     private static final Duration STEP = Duration.ofSeconds(1);
     private static final int SHADOW_START_STEPS_MAX = 60;
@@ -83,9 +84,10 @@ final class Loads implements AutoCloseable {
             case HANDLER -> withCosts(StrictLoad.closed(16), counter(200), 5);
             case SLOW_HANDLER -> withCosts(StrictLoad.closed(256), counter(2_000), 5);
             case IDLE -> idle();
-            case TLS -> Figures.of(StrictLoad.closed(256).apply(counter(0), conditions.seconds(20)));
+            case TLS -> Figures.of(StrictLoad.closed(256).apply(counter(0), conditions.seconds(60)));
             case LEDGER -> withCosts(LEDGER_PEAK, this::transfer, 8);
             case AFTER_BURST -> afterBurst();
+            case SNAPSHOT -> duringSnapshots();
             case SHADOW -> shadow();
             case DEMO, ENGINE -> throw new IllegalArgumentException("not a load on a group: workload=" + workload);
         };
@@ -129,7 +131,16 @@ final class Loads implements AutoCloseable {
 
     private Figures afterBurst() throws InterruptedException {
         LEDGER_PEAK.apply(this::transfer, conditions.seconds(5));
-        return Figures.of(StrictLoad.open(300, Group.WINDOW).apply(this::transfer, conditions.seconds(10)));
+        return Figures.of(LEDGER_TRICKLE.apply(this::transfer, conditions.seconds(10)));
+    }
+
+    /** Whether a snapshot falls into the other workloads is chance. The first one is left out, because a node also tries it. */
+    private Figures duringSnapshots() throws InterruptedException {
+        group.snapshotAll().join();
+        CompletableFuture<Void> snapshots = group.snapshotAll();
+        Measurement measured = LEDGER_TRICKLE.apply(this::transfer, conditions.seconds(5));
+        snapshots.join();
+        return Figures.of(measured);
     }
 
     /** Counts from the moment when every node's shadow is comparing, and reports the slowest shadow. */

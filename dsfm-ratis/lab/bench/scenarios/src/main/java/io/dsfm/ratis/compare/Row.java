@@ -26,6 +26,7 @@ record Row(Workload workload, String title, Better better, Function<Results, Spr
 
     static final List<Row> ALL = List.of(
             millis(Workload.AFTER_BURST, "300/s, p99 (ms)", P99),
+            millis(Workload.SNAPSHOT, "300/s, p99 (ms)", P99),
             of(Workload.LEDGER, "1,000 in flight, CPU per transfer (us)", Better.LOWER, Loads.CPU),
             of(Workload.LEDGER, "transfers/s", Better.HIGHER, PER_SECOND),
             of(Workload.HANDLER, "0.2 ms, 16 in flight, requests/s", Better.HIGHER, PER_SECOND),

@@ -14,6 +14,7 @@ enum Workload {
     TLS(Setup.TLS),
     LEDGER(Setup.LEDGER),
     AFTER_BURST(Setup.LEDGER),
+    SNAPSHOT(Setup.LEDGER),
     SHADOW(Setup.SHADOW),
     DEMO(Setup.DEMO),
     ENGINE(Setup.ENGINE);
