@@ -2,12 +2,14 @@ package io.dsfm.ratis.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,6 +71,15 @@ final class PagesTest {
         assertThat(VARIABLE.matcher(help).results().map(variable -> variable.group(1)))
                 .hasSizeGreaterThan(5)
                 .allSatisfy(name -> assertThat(page).contains("| `" + name + "` |"));
+    }
+
+    @Test
+    void runbookHasEveryWaitReason() throws IOException {
+        String page = Files.readString(HOME.resolve("docs/operating/waits.md"));
+
+        for (WaitReason reason : EnumSet.complementOf(EnumSet.of(WaitReason.UNKNOWN))) {
+            assertThat(page).contains("`" + reason.code() + "`");
+        }
     }
 
     /** Every Markdown file, outside build output and hidden directories. */
