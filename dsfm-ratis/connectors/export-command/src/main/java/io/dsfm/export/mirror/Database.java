@@ -52,7 +52,7 @@ final class Database {
 
     private static final String PRIVILEGES =
             "the user needs CREATE on the schema, and must own the mirrored tables and dsfm_mirror;"
-                    + " a unique index may require TEMPORARY on the database";
+                    + " columns of your own require TEMPORARY on the database";
 
     private final JdbcSink.Connector connector;
     private final Supplier<String> password;

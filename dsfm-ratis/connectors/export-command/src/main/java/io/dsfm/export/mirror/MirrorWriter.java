@@ -13,7 +13,10 @@ import io.dsfm.ratis.proto.TableRow;
 import io.dsfm.statemachine.Digest64;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -81,16 +84,26 @@ final class MirrorWriter {
                 .map(mapping -> new SqlTable(database, mapping, owner))
                 .toList();
         List<SqlTable> absent = new ArrayList<>();
+        Map<SqlTable, List<Column>> missingColumns = new LinkedHashMap<>();
         for (SqlTable table : tables) {
             List<Column> missing = table.missingColumns();
             if (missing == null) {
                 absent.add(table);
-            } else if (!missing.isEmpty()) {
-                addColumns(table, missing);
-                return;
             } else {
-                check(table);
+                missingColumns.put(table, missing);
             }
+        }
+        for (Map.Entry<SqlTable, List<Column>> existing : missingColumns.entrySet()) {
+            SqlTable table = existing.getKey();
+            if (!table.marks.missing().isEmpty()) {
+                markColumns(table, Objects.equals(stored.layout(), fingerprint(view, tables)));
+                return;
+            }
+            if (!existing.getValue().isEmpty()) {
+                addColumns(table, existing.getValue());
+                return;
+            }
+            check(table);
         }
         if (source.sharesTables() && !absent.isEmpty()) {
             createShared(absent);
@@ -158,6 +171,19 @@ final class MirrorWriter {
         return Digest64.of(text.getBytes(UTF_8));
     }
 
+    /**
+     * Commits now, because the lock would hold up the other shards and autovacuum during a copy.
+     *
+     * @param isSameLayout whether the stored rows have the same fields, so that the mirror has written these columns
+     */
+    private void markColumns(SqlTable table, boolean isSameLayout) throws SinkException {
+        if (!isSameLayout) {
+            table.marks.requireNoClash();
+        }
+        table.marks.mark();
+        database.commit();
+    }
+
     /** Commits now, because the table is locked against readers until then. */
     private void addColumns(SqlTable table, List<Column> columns) throws SinkException {
         table.add(columns);
@@ -218,7 +244,7 @@ final class MirrorWriter {
         return true;
     }
 
-    /** Replaces the rows in place, so that users' views, indexes and grants stay, and no reader waits. */
+    /** Replaces the rows in place, so that users' views, indexes, grants and columns stay, and no reader waits. */
     private void copy(Position stored, View first, List<SqlTable> tables, List<SqlTable> absent) throws SinkException {
         views.release(); // deleting may take long
         for (SqlTable table : tables) {
@@ -226,7 +252,6 @@ final class MirrorWriter {
                 table.create();
             } else {
                 table.clear();
-                warnOfOtherColumns(table);
             }
         }
         View view = nextView(first);
@@ -250,18 +275,6 @@ final class MirrorWriter {
         row.update(view, fingerprint(view, tables));
         commit(stored, view);
         LOG.info("{}copied all rows: sequence={}", source.label(), view.tables().sequence());
-    }
-
-    /** A copy must empty the column of a field that is now excluded, and nothing tells that column from a user's own. */
-    private void warnOfOtherColumns(SqlTable table) throws SinkException {
-        List<String> columns = table.otherColumns();
-        if (!columns.isEmpty()) {
-            LOG.warn(
-                    "{}the copy resets columns that are not mirrored: table={}, columns={}; keep your own values in another table",
-                    source.label(),
-                    table.mapping.name,
-                    columns);
-        }
     }
 
     /** Takes the rows that are copied so far to a newer view: those of the finished tables, and those before a key. */

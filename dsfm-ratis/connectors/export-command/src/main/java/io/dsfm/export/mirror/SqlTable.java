@@ -25,10 +25,8 @@ final class SqlTable {
     /** Keeps each statement short. */
     private static final long DELETE_BLOCKS = 1_024;
 
-    /** Has the keys and the other columns of the rows that are set aside. */
-    private static final String ASIDE = "pg_temp.dsfm_aside";
-
     final TableMapping mapping;
+    final ColumnMarks marks;
     private final Database database;
     private final String table;
     private final String mark;
@@ -37,8 +35,22 @@ final class SqlTable {
     private String incarnation = "";
     private boolean isUnlogged;
 
-    /** The quoted names of the other columns that are set aside. */
-    private String asideColumns = "";
+    /** Of the rows that a copy has deleted. */
+    private Aside cleared = Aside.NONE;
+
+    /** Of the rows that are deleted to move a unique value. That may happen during a copy. */
+    private Aside moved = Aside.NONE;
+
+    /**
+     * A temporary table that keeps a user's own values while their rows are deleted.
+     *
+     * @param columns the quoted names of the columns that it has besides the key
+     */
+    private record Aside(String table, String columns) {
+
+        /** The user has no columns. */
+        static final Aside NONE = new Aside("", "");
+    }
 
     /** The owner is the mirror's name and, if shards share the table, their deployment. */
     SqlTable(Database database, TableMapping mapping, String owner) {
@@ -46,6 +58,7 @@ final class SqlTable {
         this.mapping = mapping;
         this.table = database.qualify(mapping.sqlName());
         this.mark = "dsfm_mirror_" + SqlText.hash(owner) + "_";
+        this.marks = new ColumnMarks(database, mapping, table);
     }
 
     /** Returns the columns that the table lacks, or null if it does not exist. Throws if the mirror cannot use it. */
@@ -136,10 +149,12 @@ final class SqlTable {
         primaryKey = mark + SqlText.hash(UUID.randomUUID().toString());
         database.execute("CREATE TABLE " + table + " (" + list(mapping.columns(), SqlTable::definition)
                 + ", CONSTRAINT " + primaryKey + " PRIMARY KEY (" + keyNames() + "))");
+        marks.mark();
     }
 
     void add(List<Column> columns) throws SinkException {
         database.addColumns(table, columns.stream().map(SqlTable::definition).toList());
+        marks.mark();
     }
 
     /** Throws if deleting rows, in order to insert them again, would change a user's table. */
@@ -156,14 +171,20 @@ final class SqlTable {
         }
     }
 
-    /** Deletes all rows of the group. {@code TRUNCATE} would block readers, and show an empty table to an older snapshot. */
+    /**
+     * Deletes all rows of the group. {@link #insert} puts a user's own values back. {@code TRUNCATE} would block readers, and
+     * show an empty table to an older snapshot.
+     */
     void clear() throws SinkException {
+        cleared = createAside("dsfm_cleared_" + SqlText.hash(mapping.name));
         requireNoCascade("a new copy");
+        marks.requireNoClash();
         String size = "SELECT pg_relation_size(to_regclass(?)) / current_setting('block_size')::int";
         long blocks = Long.parseLong(database.query(size, table).get(0).get(0));
+        String deletion = "DELETE FROM " + table + " WHERE ctid >= ?::tid AND ctid < ?::tid AND " + ofShard();
         for (long from = 0; from < blocks; from += DELETE_BLOCKS) {
             database.execute(
-                    "DELETE FROM " + table + " WHERE ctid >= ?::tid AND ctid < ?::tid AND " + ofShard(),
+                    keeping(cleared, deletion),
                     "(" + from + ",0)",
                     "(" + (from + DELETE_BLOCKS) + ",0)",
                     mapping.shard);
@@ -172,54 +193,68 @@ final class SqlTable {
 
     /** Inserts rows that the table does not have. */
     void insert(List<TableRow> rows) throws SinkException {
-        run(insertion(), rows.stream().map(mapping::values).toList());
-    }
-
-    /** Returns the stored columns that the mirror does not write: a user's own, and those of former fields. */
-    List<String> otherColumns() throws SinkException {
-        List<String> mirrored = mapping.columns().stream().map(Column::name).toList();
-        String sql = "SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attnum > 0"
-                + " AND NOT attisdropped AND attgenerated = '' ORDER BY attnum";
-        return database.query(sql, table).stream()
-                .map(row -> row.get(0))
-                .filter(name -> !mirrored.contains(name))
-                .toList();
-    }
-
-    /** Prepares {@link #setAside} and {@link #putBack}, which keep the values in the {@link #otherColumns}. */
-    void beginReinsertion() throws SinkException {
-        requireNoCascade("moving a value of a unique index between rows");
-        asideColumns = otherColumns().stream().map(SqlText::quote).collect(joining(", "));
-        if (!asideColumns.isEmpty()) {
-            database.execute("DROP TABLE IF EXISTS " + ASIDE);
-            database.execute("CREATE TEMPORARY TABLE " + ASIDE + " ON COMMIT DROP AS SELECT " + keyNames() + ", "
-                    + asideColumns + " FROM " + table + " WITH NO DATA");
-            database.execute("CREATE UNIQUE INDEX ON " + ASIDE + " (" + keyNames() + ")");
+        List<List<@Nullable String>> values = rows.stream().map(mapping::values).toList();
+        if (cleared.equals(Aside.NONE)) {
+            run(insertion(), values);
+        } else {
+            run(reinsertion(cleared), values);
+            run(insertion() + onConflict("NOTHING"), values);
         }
+    }
+
+    /** Prepares {@link #setAside} and {@link #putBack}, which keep a user's own values. */
+    void beginReinsertion() throws SinkException {
+        moved = createAside("dsfm_moved");
+        requireNoCascade("moving a value of a unique index between rows");
     }
 
     /** Deletes rows, which frees their values in unique indexes. */
     void setAside(List<TableRow> rows) throws SinkException {
-        String sql = asideColumns.isEmpty()
-                ? deletion()
-                : "WITH deleted AS (" + deletion() + " RETURNING " + keyNames() + ", " + asideColumns + ") INSERT INTO "
-                        + ASIDE + " TABLE deleted";
-        run(sql, rows.stream().map(mapping::keyValues).toList());
+        run(keeping(moved, deletion()), rows.stream().map(mapping::keyValues).toList());
     }
 
     /** Like {@link #apply}, for rows that were set aside. */
     void putBack(List<TableRow> rows) throws SinkException {
-        if (!asideColumns.isEmpty()) {
-            String mirrored = list(mapping.columns(), SqlTable::name);
-            String all = mirrored + ", " + asideColumns;
-            run(
-                    "INSERT INTO " + table + " (" + all + ") OVERRIDING SYSTEM VALUE SELECT " + all
-                            + " FROM (" + select(mapping.columns()) + ") AS changed (" + mirrored + ") JOIN " + ASIDE
-                            + " USING (" + keyNames() + ")"
-                            + onConflict("NOTHING"),
-                    valuesOfRemaining(rows));
+        if (!moved.equals(Aside.NONE)) {
+            run(reinsertion(moved), valuesOfRemaining(rows));
         }
         apply(rows);
+    }
+
+    /**
+     * Makes room for the user's own values, if there are any, and keeps other writers out until the commit. An {@code UPDATE}
+     * that waited for a deleted row instead would miss the reinserted row, and change nothing.
+     */
+    private Aside createAside(String name) throws SinkException {
+        database.execute("LOCK TABLE " + table + " IN ACCESS SHARE MODE"); // keeps the columns as they are
+        String columns = marks.usersColumns().stream().map(SqlText::quote).collect(joining(", "));
+        if (columns.isEmpty()) {
+            return Aside.NONE;
+        }
+        String aside = "pg_temp." + name;
+        database.execute("LOCK TABLE " + table + " IN SHARE ROW EXCLUSIVE MODE");
+        database.execute("DROP TABLE IF EXISTS " + aside);
+        database.execute("CREATE TEMPORARY TABLE " + aside + " ON COMMIT DROP AS SELECT " + keyNames() + ", " + columns
+                + " FROM " + table + " WITH NO DATA");
+        database.execute("CREATE UNIQUE INDEX ON " + aside + " (" + keyNames() + ")");
+        return new Aside(aside, columns);
+    }
+
+    /** Extends a {@code DELETE} statement so that it keeps the user's own values. */
+    private String keeping(Aside aside, String deletion) {
+        return aside.equals(Aside.NONE)
+                ? deletion
+                : "WITH deleted AS (" + deletion + " RETURNING " + keyNames() + ", " + aside.columns()
+                        + ") INSERT INTO " + aside.table() + " TABLE deleted";
+    }
+
+    /** Returns a statement that inserts only the rows that were set aside, with the user's own values. */
+    private String reinsertion(Aside aside) {
+        String mirrored = list(mapping.columns(), SqlTable::name);
+        String all = mirrored + ", " + aside.columns();
+        return "INSERT INTO " + table + " (" + all + ") OVERRIDING SYSTEM VALUE SELECT " + all
+                + " FROM (" + select(mapping.columns()) + ") AS changed (" + mirrored + ") JOIN " + aside.table()
+                + " USING (" + keyNames() + ")" + onConflict("NOTHING");
     }
 
     /** Deletes, inserts or updates rows with different keys. */

@@ -40,6 +40,10 @@ final class TableMapping {
 
     final List<Column> keys = new ArrayList<>();
     final List<Column> fields = new ArrayList<>();
+
+    /** The names of the {@link #columns}, and of those that the excluded fields and the group's former fields would have. */
+    final Set<String> possibleColumns = new HashSet<>();
+
     private final TableInfo info;
     private final TableFormat format;
 
@@ -74,10 +78,12 @@ final class TableMapping {
                         + column.name() + "; leave one out with --exclude");
             }
         }
+        possibleColumns.addAll(names);
     }
 
     private void addFields(Descriptor row, Selection selection) {
         if (row.getFullName().startsWith("google.protobuf.") && !row.getFields().isEmpty()) {
+            possibleColumns.add(WHOLE_ROW);
             selection
                     .keep(name, List.of(WHOLE_ROW), List.of(), field -> false)
                     .forEach(kept -> fields.add(new Column(kept, SqlType.of(row), null)));
@@ -85,12 +91,19 @@ final class TableMapping {
         }
         List<String> declared =
                 row.getFields().stream().map(FieldDescriptor::getName).toList();
-        for (String kept : selection.keep(name, declared, format.fieldNames(row.getFullName()), row::isReservedName)) {
+        List<List<String>> history = format.fieldNames(row.getFullName());
+        for (String kept : selection.keep(name, declared, history, row::isReservedName)) {
             FieldDescriptor field = row.findFieldByName(kept);
-            boolean isTaken = SYSTEM_COLUMNS.contains(kept)
-                    || keys.stream().anyMatch(key -> key.name().equals(kept));
-            fields.add(new Column(SqlText.shorten(isTaken ? kept + "_" : kept), SqlType.of(field), field));
+            fields.add(new Column(columnName(kept), SqlType.of(field), field));
         }
+        Stream.concat(declared.stream(), history.stream().flatMap(List::stream))
+                .forEach(field -> possibleColumns.add(columnName(field)));
+    }
+
+    private String columnName(String field) {
+        boolean isTaken = SYSTEM_COLUMNS.contains(field)
+                || keys.stream().anyMatch(key -> key.name().equals(field));
+        return SqlText.shorten(isTaken ? field + "_" : field);
     }
 
     String sqlName() {

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -196,6 +197,76 @@ final class MirrorIT {
         assertThat(mirror.rows("TABLE notes")).containsExactly("0");
     }
 
+    @Test
+    void aNewCopyKeepsTheValuesInUsersColumnsAndEmptiesThoseOfFormerFields() throws Exception {
+        mirror.fill(0, 3_000, 1); // more than one page
+        Child first = mirror.export("--tables=counts");
+        mirror.assertCountsEqual(first);
+        first.terminate();
+        // As version 1.1 left it, apart from a user's comment.
+        mirror.execute("COMMENT ON COLUMN counts.key IS NULL; COMMENT ON COLUMN counts.key_ IS NULL;"
+                + " COMMENT ON COLUMN counts.secret IS NULL; COMMENT ON COLUMN counts.count IS 'Who''s asking?'");
+        mirror.execute("ALTER TABLE counts ADD note text NOT NULL DEFAULT 'new',"
+                + " ADD id int GENERATED ALWAYS AS IDENTITY, ADD twice bigint GENERATED ALWAYS AS (2 * count) STORED;"
+                + " UPDATE counts SET note = 'of ' || key");
+        String ids = "SELECT id FROM counts WHERE key > 0 ORDER BY key";
+        List<String> idsBefore = mirror.rows(ids);
+        mirror.fill(-1, 2, 2);
+        mirror.fill(0, 1, 0);
+
+        Child second = updateDuringACopy("UPDATE counts SET note = 'late' WHERE key = 2", "--exclude=counts.secret");
+
+        mirror.assertCountsEqual(second);
+        String sample = "SELECT key, note, twice, secret FROM counts WHERE key < 3 OR key = 2999 ORDER BY key";
+        String[] expected = {"-1|new|4|null", "1|of 1|4|null", "2|late|2|null", "2999|of 2999|2|null"};
+        assertThat(mirror.rows(sample)).containsExactly(expected);
+        assertThat(mirror.rows("SELECT col_description('counts'::regclass, 2)"))
+                .containsExactly("Who's asking? [dsfm_mirror]");
+
+        // Like the column of a field that a restored group has never had.
+        mirror.execute("ALTER TABLE counts RENAME key_ TO later");
+        mirror.awaitRows(second, "SELECT DISTINCT key_, later FROM counts", "k|null");
+        assertThat(mirror.rows(sample)).containsExactly(expected);
+        assertThat(mirror.rows(ids)).isEqualTo(idsBefore);
+    }
+
+    /** Starts an exporter, and runs a statement after its copy has deleted the rows. */
+    private Child updateDuringACopy(String statement, String option) throws Exception {
+        String waiting = "SELECT count(*) FROM pg_locks WHERE NOT granted";
+        mirror.execute("""
+                SELECT pg_advisory_lock(1);
+                CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql SET lock_timeout = 0
+                  AS $$ BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END $$;
+                CREATE TRIGGER hold AFTER DELETE ON counts EXECUTE FUNCTION hold()
+                """);
+        Child exporter = mirror.export("--tables=counts", option);
+        mirror.awaitRows(exporter, waiting + " AND locktype = 'advisory'", "1");
+        try (Connection user = mirror.connect()) {
+            FutureTask<List<String>> update =
+                    new FutureTask<>(() -> MirrorFixture.rows(user, statement + " RETURNING key"));
+            new Thread(update).start();
+            mirror.awaitRows(exporter, waiting, "2");
+            mirror.execute("SELECT pg_advisory_unlock(1)");
+            assertThat(update.get()).as("updated rows").isNotEmpty();
+        }
+        return exporter;
+    }
+
+    @Test
+    void refusesToOverwriteAUsersColumnThatHasTheNameOfAField() throws Exception {
+        mirror.fill(0, 1, 1);
+        Child exporter = mirror.export("--tables=counts", "--exclude=counts.secret");
+        mirror.assertCountsEqual(exporter);
+        mirror.execute("COMMENT ON COLUMN counts.count IS 'How many'");
+        mirror.awaitRows(exporter, "SELECT col_description('counts'::regclass, 2)", "How many [dsfm_mirror]");
+        mirror.execute("ALTER TABLE counts ADD secret text; UPDATE counts SET secret = 'mine'");
+
+        mirror.execute("UPDATE dsfm_mirror SET layout = NULL");
+        assertThat(failure(exporter, 1)).contains("column=secret", "rename the column");
+        assertThat(failure(mirror.export("--tables=counts"), 1)).contains("column=secret");
+        assertThat(mirror.rows("SELECT secret FROM counts")).containsExactly("mine");
+    }
+
     private void awaitPage(Child exporter, int number) throws Exception {
         Await.until("page " + number, () -> {
             exporter.requireAlive();
@@ -264,12 +335,14 @@ final class MirrorIT {
             mirror.execute("ALTER TABLE counts DROP COLUMN count"); // only one shard adds it, but both must fill it
             mirror.awaitRows(exporter, sums, "s0|10", "s1|20");
 
+            mirror.execute("ALTER TABLE counts ADD note text; UPDATE counts SET note = shard");
             shards.stop(1);
             shards.fill(0, 0, 5, 0);
             mirror.awaitRows(exporter, sums, "s0|5", "s1|20");
             mirror.execute("UPDATE counts SET count = 9 WHERE shard = 's0'");
             mirror.execute("DELETE FROM dsfm_mirror WHERE shard = 's0'");
             mirror.awaitRows(exporter, sums, "s0|5", "s1|20");
+            assertThat(mirror.rows("SELECT DISTINCT note = shard FROM counts")).containsExactly("t");
 
             assertThat(failure(mirror.exportFrom(shards.map(), "--shard=s0", "--tables=counts"), 1))
                     .contains("the mirror holds all shards");
