@@ -219,10 +219,11 @@ public final class JdbcSink implements Sink {
          * Builds a sink that calls the writer for each batch, with its position in {@code model_position}.
          *
          * @param model the name of the read model, such as that of its main table. The position may be
-         *     {@code UNLOGGED} only if a table of this name is too. All the model's tables must be as durable as the position
+         *     {@code UNLOGGED} only if a table of this name is too. The export stops at a batch that writes
+         *     both logged and unlogged tables, counting the position, unless it leaves the unlogged ones empty
          */
         public JdbcSink readModel(String model, Writer writer) {
-            return new JdbcSink(this, model, () -> (open, results, lastEvent) -> writer.write(open, results));
+            return new JdbcSink(this, model, () -> new ReadModel(writer));
         }
     }
 }

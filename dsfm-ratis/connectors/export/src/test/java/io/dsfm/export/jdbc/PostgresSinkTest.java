@@ -154,6 +154,45 @@ final class PostgresSinkTest extends JdbcSinkContract {
         assertFails(Kind.PERMANENT, "ALTER TABLE part SET LOGGED", this::fenced);
     }
 
+    @Test
+    void refusesAReadModelThatACrashWouldEmptyInPart() throws Exception {
+        String other = table + "_other";
+        execute("CREATE TABLE " + table + " (n int); CREATE UNLOGGED TABLE " + other + " (n int)");
+        JdbcSink sink = fencedModel("INSERT INTO " + table + " VALUES (1); INSERT INTO " + other + " VALUES (1)");
+        assertFails(Kind.PERMANENT, "ALTER TABLE " + other + " SET LOGGED", () -> write(sink, 1));
+
+        execute("ALTER TABLE " + other + " SET LOGGED; ALTER TABLE " + table + " SET UNLOGGED; ALTER TABLE " + table
+                + "_position SET UNLOGGED");
+        assertFails(Kind.PERMANENT, "but not " + other, () -> write(sink, 1));
+
+        execute("ALTER TABLE " + other + " SET UNLOGGED");
+        write(sink, 1);
+        assertThat(column("SELECT n FROM " + other)).containsExactly("1");
+    }
+
+    @Test
+    void acceptsAReadModelThatKeepsNothingInItsUnloggedTables() throws Exception {
+        execute("CREATE TABLE " + table + " (n int); CREATE UNLOGGED TABLE staging (n int);"
+                + " CREATE UNLOGGED TABLE factors AS SELECT 2 AS factor");
+
+        write(
+                fencedModel("CREATE TEMPORARY TABLE batch AS SELECT 3 AS n; INSERT INTO staging TABLE batch;"
+                        + " INSERT INTO " + table + " SELECT n * factor FROM staging, factors; DELETE FROM staging"),
+                1);
+
+        assertThat(column("SELECT n FROM " + table)).containsExactly("6");
+    }
+
+    private JdbcSink fencedModel(String statements) throws SinkException {
+        JdbcSink sink = closeLater(JdbcSink.builder(this::connect).readModel(table, (connection, results) -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(statements);
+            }
+        }));
+        sink.fence();
+        return sink;
+    }
+
     private static boolean tryFence(JdbcSink sink) {
         try {
             sink.fence();
