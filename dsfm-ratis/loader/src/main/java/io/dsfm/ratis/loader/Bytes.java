@@ -117,7 +117,11 @@ record Bytes(@Nullable Form chosen, Origin origin, Notations notations) {
         if (isPadded || looksLikeText) {
             return use(cell, Form.BASE64, isPadded);
         }
-        notations.useOnly(Form.BASE64, cell, () -> readings(cell)).hint();
+        Evidence isBase64 = notations.useOnly(Form.BASE64, cell, () -> readings(cell));
+        isBase64.hint();
+        if (origin != Origin.JSON) { // it may still be text such as UserName
+            isBase64.warnUnlessConfirmed(() -> readings(cell));
+        }
         return Form.BASE64;
     }
 

@@ -56,8 +56,10 @@ final class CsvText {
             }
         } else if (word.text().equals("\\N")) {
             throw Values.nullOrValue(word);
-        } else if (field.getJavaType() == JavaType.ENUM) { // the schema confirms it
+        } else if (field.getJavaType() == JavaType.ENUM) { // the schema makes it likely
             isValue.assume(() -> Values.nullOrValue(word));
+            isValue.warnUnlessConfirmed(() ->
+                    word.ambiguity("that enum value (--null '')", "a missing value (--null '" + word.text() + "')"));
         } else {
             isValue.doubt(() -> Values.nullOrValue(word));
         }

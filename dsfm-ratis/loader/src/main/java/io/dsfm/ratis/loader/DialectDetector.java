@@ -137,7 +137,7 @@ final class DialectDetector {
     /** Adds the evidence that only the whole file gives: some programs quote every cell of a text column. */
     void onEnd() {
         if (rows > 1 && quotedColumns.stream().anyMatch(column -> !unquotedColumns.get(column))) {
-            quoting.confirm();
+            quoting.presume("--dialect csv");
         }
     }
 

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
  * usual reading, so the evidence decides only whether the file loads. The order of the cells does not matter.
  */
 final class Evidence {
-    /** Fewer supporting cells than this may all be typos, so the file loads with a warning. */
-    private static final int SILENT_SUPPORTERS_MIN = 3;
-
     private Cell.@Nullable Refusal firstAmbiguity;
     private @Nullable Cell firstContradiction;
     private @Nullable String warning;
@@ -19,7 +16,6 @@ final class Evidence {
     private long doubts;
     private long hints;
     private int hintsMin;
-    private long supporters;
     private long supportedDoubts;
     private long confirmations;
     private boolean isDisputed;
@@ -60,11 +56,18 @@ final class Evidence {
         hints++;
     }
 
-    /** Records a cell that fits {@code option} and may be a typo, but that correct data has at least once in {@code doubtfulCells}. */
+    /**
+     * Records a cell that fits {@code option} and may be a typo, but that correct data has at least once in {@code doubtfulCells}.
+     * A file that depends on such cells loads with a warning.
+     */
     void support(String option, int doubtfulCells) {
         supportedOption = option;
-        supporters++;
         supportedDoubts += doubtfulCells;
+    }
+
+    /** Records that default exports need the reading of {@code option}, so that the file loads even without a confirmation. */
+    void presume(String option) {
+        support(option, Integer.MAX_VALUE);
     }
 
     /** Records, after the last row, that another column has the other reading. Doubts then need two confirmations. */
@@ -91,11 +94,10 @@ final class Evidence {
         if (isDisputed || unsettled > supportedDoubts) {
             throw firstAmbiguity;
         }
-        if (unsettled > 0 && supporters < SILENT_SUPPORTERS_MIN) {
+        if (unsettled > 0) {
             notices.accept("warning: " + firstAmbiguity.getMessage() + "; " + supportedOption
-                    + " is assumed, but few cells confirm it");
-        }
-        if (warning != null) {
+                    + " is assumed, but no cell proves it");
+        } else if (warning != null) {
             notices.accept(warning);
         }
     }

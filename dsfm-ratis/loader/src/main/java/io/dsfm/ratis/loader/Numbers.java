@@ -1,8 +1,10 @@
 package io.dsfm.ratis.loader;
 
 import java.math.BigDecimal;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -37,7 +39,7 @@ final class Numbers {
         INTEGER,
         /** {@code 1,799} is 1799. Beside it, {@code 1.75} may have the wrong mark, but {@code 1,234.5} cannot. */
         THOUSANDS,
-        /** {@code 1.500} is a fraction because of the file's format, unless some column has a decimal comma. */
+        /** {@code 1.500} is a fraction because of the file's format, unless other cells suggest thousands. */
         IMPLIED_POINT
     }
 
@@ -83,8 +85,17 @@ final class Numbers {
     private final @Nullable Decimal chosen;
     private final Decimal usual;
     private final boolean impliesPoint;
+    /** Whether the format implies a point, but a spreadsheet with decimal commas can write it too. */
+    private final boolean mayBeLocalized;
+
     private final Notations notations;
     private final Set<String> ambiguousColumns = new HashSet<>();
+    /** The columns with an ambiguous cell that ends in a zero. */
+    private final Set<String> paddedColumns = new HashSet<>();
+    /** For each column of real numbers, the first cell other than 0 that has only digits. */
+    private final Map<String, Cell> wholeNumbers = new HashMap<>();
+
+    private boolean hasUsualMark;
     private boolean hasUnusualMark;
 
     Numbers(@Nullable Decimal chosen, Origin origin, Notations notations) {
@@ -92,6 +103,7 @@ final class Numbers {
         this.notations = notations;
         usual = origin == Origin.SEMICOLONS ? Decimal.COMMA : Decimal.POINT;
         impliesPoint = origin != Origin.SEMICOLONS && origin != Origin.TABS;
+        mayBeLocalized = origin == Origin.COMMAS;
     }
 
     static boolean isNumberWithPoint(String text) {
@@ -106,6 +118,9 @@ final class Numbers {
     String read(Cell cell, boolean isInteger) {
         String text = cell.text();
         if (RequestEncoder.isPlainNumber(text, chosen == Decimal.POINT)) {
+            if (!isInteger && !text.equals("0")) {
+                wholeNumbers.putIfAbsent(cell.column(), cell);
+            }
             return text;
         }
         String point = chosen == Decimal.COMMA ? null : Decimal.POINT.read(text);
@@ -145,6 +160,9 @@ final class Numbers {
             reading = Reading.INTEGER;
         } else if (impliesPoint) {
             reading = Reading.IMPLIED_POINT;
+            if (cell.text().endsWith("0")) {
+                paddedColumns.add(cell.column());
+            }
         } else {
             reading = cell.text().endsWith("0") ? Reading.PADDED_FRACTION : Reading.FRACTION;
         }
@@ -168,6 +186,7 @@ final class Numbers {
         if (hasThousands) { // beside 1,234.5, the cell 10,00 is more likely a typo than 10
             notations.of(mark, column).assume(readings);
         }
+        hasUsualMark |= mark == usual;
         if (mark != usual) {
             hasUnusualMark = true;
         } else if (hasThousands) {
@@ -211,8 +230,20 @@ final class Numbers {
                     notations.of(reading, column).dispute();
                 }
             } else {
-                notations.of(Reading.IMPLIED_POINT, column).confirm();
+                settleImpliedPoint(column);
             }
+        }
+    }
+
+    private void settleImpliedPoint(String column) {
+        Evidence isFraction = notations.of(Reading.IMPLIED_POINT, column);
+        Cell whole = wholeNumbers.get(column);
+        if (hasUsualMark || !mayBeLocalized) {
+            isFraction.confirm();
+        } else if (whole != null && paddedColumns.contains(column)) {
+            isFraction.contradict(whole); // a writer of 1.500 for 1.5 would write 750.000 for 750
+        } else {
+            isFraction.presume("--decimal point");
         }
     }
 

@@ -8,7 +8,7 @@ enum Origin {
     POSTGRES,
     /** Commas and pandas' unnamed index column, with decimal points and Python's {@code None}. */
     PANDAS,
-    /** Other CSV with commas, and so with decimal points. */
+    /** Other CSV with commas, which normally has decimal points. */
     COMMAS,
     /** CSV with semicolons, which normally has decimal commas. */
     SEMICOLONS,

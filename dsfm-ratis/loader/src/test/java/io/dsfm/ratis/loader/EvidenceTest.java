@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ final class EvidenceTest {
             id;price~;1,899~;1,759~;1,8 => "price":1.899
             id;price~;1,500~;2,25 => "price":1.5
             price~"2,5"~3.5 => "price":2.5
+            price~1.500~750~0.25 => "price":1.5
             price,next.price~1.125,~3.5,~2.5,"2,5" => "price":1.125
             id,note~,HQ\\ben => "note":"HQ\\\\ben"
             id;note~1;\\\\nas\\team => "id":1,"note":"\\\\\\\\nas\\\\team"
@@ -72,6 +74,7 @@ final class EvidenceTest {
             id;sold~1,000;~10,00; => --decimal
             price~"2,500"~"7,654,321"~"2,5" => since line 4
             price~"1,234.5"~"10,00" => since line 3
+            id,price~1,1.500~2,750~3,12.345 => since line 3
             id|note~1|one\\ntwo => --dialect
             id,note~1,C:\\\\data => --dialect
             {"note": "C:\\\\\\\\data"} => --dialect
@@ -107,6 +110,11 @@ final class EvidenceTest {
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
             id;price~;1,234~;2,345~;3,45 => "price":1.234 => --decimal comma is assumed
             id~500.000~1500.000~20.000 => "id":500 => --decimal point is assumed
+            id;price~;1,234~;2,345~;3,45~;4,56~;5,67 => "price":1.234 => --decimal comma is assumed
+            price~1.500~2.250~0 => "price":1.5 => --decimal point is assumed
+            price~1.125~750 => "price":1.125 => --decimal point is assumed
+            id\tnote~1\t"a"~2\t"b" => "id":1,"note":"a" => --dialect csv is assumed
+            code~UserName => "code":"UserName" => --bytes text
             price~"1,500"~"2,500"~0.75 => "price":1500 => --decimal point is assumed
             note,price~NA,1~DE, => "note":"NA","price":1 => --null '' is assumed
             id\tnote~1\t~2\ta => "id":1 => --dialect copy
@@ -131,10 +139,28 @@ final class EvidenceTest {
     }
 
     @Test
-    void oneShortCellInTenConfirmsThreeDecimals() throws IOException {
+    void oneShortCellInTenLetsThreeDecimalsLoadWithAWarning() throws IOException {
         String tenRows = "1\t1.085\n".repeat(9) + "1\t1.34\n";
 
-        assertThat(notices("id\tprice\n" + tenRows.repeat(20))).isEmpty();
+        assertThat(notices("id\tprice\n" + tenRows.repeat(20)))
+                .singleElement()
+                .asString()
+                .contains("--decimal point is assumed");
+    }
+
+    @Test
+    void doesNotWarnOfAReadingThatAnotherCellOrTheWriterProves() throws IOException {
+        assertThat(notices("price,next.price\n1.500,0.25\n750,\n")).isEmpty();
+        assertThat(notices("id\tprice\n\\N\t1.500\n2\t750\n")).isEmpty();
+        assertThat(notices("code\nUserName\nAGE=\n")).isEmpty();
+    }
+
+    @Test
+    void warnsOfAnEnumValueThatMayBeANullMarker() throws IOException {
+        List<String> notices = new ArrayList<>();
+
+        assertThat(firstRequest("plan\nNone\n", notices::add)).isEqualTo("{\"plan\":\"NONE\"}");
+        assertThat(notices).singleElement().asString().contains("warning", "--null 'None'");
     }
 
     @Test
@@ -203,6 +229,10 @@ final class EvidenceTest {
     }
 
     private String firstRequest(String text) throws IOException {
+        return firstRequest(text, notice -> {});
+    }
+
+    private String firstRequest(String text, Consumer<String> notices) throws IOException {
         var schema = SeatRecorder.parse("""
                 name: 'plans.proto' syntax: 'proto3'
                 enum_type {
@@ -219,7 +249,7 @@ final class EvidenceTest {
                 }
                 service { name: 'Plans' method { name: 'Put' input_type: 'Row' output_type: 'Row' } }
                 """);
-        try (RowFile rows = input(text, "UTF-8").rows(schema.method("Put").getInputType(), notice -> {})) {
+        try (RowFile rows = input(text, "UTF-8").rows(schema.method("Put").getInputType(), notices)) {
             return rows.request(rows.next()).toString();
         }
     }

@@ -65,9 +65,8 @@ final class LoadStore {
             saved = new LoadStore();
             saved.identity = identity;
         }
-        // This version may have asked for an option that the older one lacks.
-        saved.requireSameReading(saved.format == FORMAT_WITHOUT_LOOSE_ROWS
-                || Objects.equals(identity.get("options"), saved.identity.get("options")));
+        // This version may have asked for an option that the older one lacks, or did not need.
+        saved.requireSameReading(Objects.equals(identity.get("options"), saved.identity.get("options")));
         for (String key : identity.keySet()) {
             require(
                     identity.get(key).equals(saved.identity.get(key)),

@@ -209,6 +209,8 @@ class FileLoadTest {
         killAtHeldRow();
         setFormat(1);
         assertThat(load(2).err()).contains("an older dsfm started this load");
+        setFormat(3);
+        assertThat(load(2, "--decimal=point").err()).contains("finish it with that version");
 
         setFormat(LoadStore.FORMAT);
         load(9);
