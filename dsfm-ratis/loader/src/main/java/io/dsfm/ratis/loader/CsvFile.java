@@ -10,6 +10,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -219,11 +220,18 @@ public final class CsvFile implements RowFile {
     /** Looks for a word, spaces or an apostrophe that may or may not be part of a value, if no option says which. */
     private void checkText(Row row, int index) {
         FieldDescriptor field = header.field(index);
-        if (field == null || isOwn || dialect == Dialect.COPY) {
+        if (field == null || dialect == Dialect.COPY) {
             return;
         }
         Cell written = header.cell(row, index);
         boolean isQuoted = row.quoted().get(index);
+        if (isOwn) {
+            boolean wasRejected = NOTES.contains(header.names().get(0));
+            if (wasRejected && isUndecided(row, index) && CsvText.isAmbiguousWord(field, written.text())) {
+                throw Values.nullOrValue(written);
+            }
+            return;
+        }
         String text = isQuoted ? written.text() : withoutPadding(written.text());
         if (options.nullMarker == null && dialect != Dialect.PSQL) {
             texts.observeMarker(field, written.withText(text), isQuoted);
@@ -231,12 +239,17 @@ public final class CsvFile implements RowFile {
         if (layout.isPadded() && !isQuoted && options.spaces == null) {
             texts.observeSpaces(row, index);
         }
-        boolean isUndecided = options.apostrophes == null && !layout.isOwn();
-        if (isUndecided && Values.mayBeText(field) && !text(text).equals(text)) {
+        boolean lacksOption = options.apostrophes == null && !layout.isOwn();
+        if (lacksOption && Values.mayBeText(field) && !text(text).equals(text)) {
             throw written.ambiguity(
                     "protected from spreadsheets (--apostrophes remove)",
                     "text with an apostrophe (--apostrophes keep)");
         }
+    }
+
+    /** Whether neither quotes, the dialect nor an option say what a word such as {@code NULL} means in this cell. */
+    private boolean isUndecided(Row row, int index) {
+        return !row.quoted().get(index) && !isFromDatabase() && options.nullMarker == null;
     }
 
     /** Returns null if the cell leaves its field unset. */
@@ -292,7 +305,8 @@ public final class CsvFile implements RowFile {
     @Override
     public String rejected(Row row, String reason, boolean isFirst) {
         StringWriter out = new StringWriter();
-        var csv = CsvRows.writer(out, rejectedSeparator());
+        BitSet undecided = new BitSet();
+        var csv = CsvRows.writer(out, rejectedSeparator(), undecided::get);
         if (isFirst) {
             out.write('\ufeff');
             List<String> names = new ArrayList<>(NOTES);
@@ -300,8 +314,10 @@ public final class CsvFile implements RowFile {
             csv.writeRecord(names);
         }
         List<@Nullable String> cells = new ArrayList<>(List.of(Long.toString(row.line()), escape(reason)));
+        boolean isUnchecked = header.misfit(row) != null; // its cells may belong to other fields
         for (int i = 0; i < row.cells().size(); i++) {
             if (!NOTES.contains(header.cell(row, i).column())) {
+                undecided.set(cells.size(), isUnchecked && isUndecided(row, i));
                 cells.add(rejectedCell(row, i));
             }
         }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.loader;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.QuoteStrategy;
 import java.io.Writer;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
 /**
@@ -31,7 +32,7 @@ final class CsvRows {
     private static final Pattern INSIDE_COMMAS = Pattern.compile("([;\\t\\r\\n])" + FORMULA + "('?)");
     private static final Pattern INSIDE_OTHERS = Pattern.compile("([,;\\t\\r\\n])" + FORMULA + "('?)");
 
-    private static final QuoteStrategy UNLIKE_NULL = new QuoteStrategy() {
+    private record UnlikeNull(IntPredicate mayBeMissing) implements QuoteStrategy {
         @Override
         public boolean quoteEmpty(int line, int column) {
             return true;
@@ -39,18 +40,23 @@ final class CsvRows {
 
         @Override
         public boolean quoteValue(int line, int column, String value) {
-            return Values.isNullWord(value);
+            return Values.isNullWord(value) && !mayBeMissing.test(column);
         }
-    };
+    }
 
     private CsvRows() {}
 
     /** Returns an unbuffered writer that quotes empty text and words such as NULL, to tell them from a missing value. */
     static CsvWriter writer(Writer out, char separator) {
+        return writer(out, separator, column -> false);
+    }
+
+    /** Leaves such words unquoted in the columns where they may stand for a missing value. */
+    static CsvWriter writer(Writer out, char separator, IntPredicate mayBeMissing) {
         return CsvWriter.builder()
                 .fieldSeparator(separator)
                 .bufferSize(0)
-                .quoteStrategy(UNLIKE_NULL)
+                .quoteStrategy(new UnlikeNull(mayBeMissing))
                 .build(out);
     }
 

@@ -259,6 +259,15 @@ final class RowFileTest {
     }
 
     @Test
+    void asksAboutTheWordsOfARowWithAStraySeparatorOnceItIsCorrected() throws Exception {
+        String rejected = read("id,note,owner_name\n1,stray,NULL,\"NULL\"\n").asRejected();
+        String corrected = rejected.replace(",stray", "");
+
+        assertRefused(corrected, "column 'note'", "--null 'NULL'");
+        assertLoads(corrected, List.of("--null=NULL"), "{\"id\":1,\"owner_name\":\"NULL\"}");
+    }
+
+    @Test
     void neverLetsAQuotationMarkSwallowRows() throws Exception {
         for (String separator : List.of("\t", ",", ";", "|")) {
             String text = "id,note\n1,\"a\n2,b\n3,12\"\n".replace(",", separator);
