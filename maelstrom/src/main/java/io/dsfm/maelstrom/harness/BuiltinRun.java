@@ -195,7 +195,7 @@ public final class BuiltinRun {
             threads.shutdownNow();
         }
         // Read before the nodes stop, because no client sees an election during the shutdown.
-        elections = Elections.read(cluster.logs());
+        elections = Elections.read(cluster.logs(), history.okTimes());
         if (problems.isEmpty() && network.error() == null) {
             for (String node : cluster.stopAll()) {
                 problems.add(node + " did not exit when its standard input was closed");

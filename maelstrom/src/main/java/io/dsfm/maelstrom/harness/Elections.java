@@ -4,9 +4,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -16,7 +21,8 @@ import java.util.stream.Stream;
  *
  * @param won the terms that had a leader, including the first
  * @param leaderChanges the elections won by a node other than the previous leader
- * @param failovers the leader changes for which the previous leader had not begun a leadership transfer
+ * @param failovers the leader changes without a leadership transfer that have an acknowledged operation before and after
+ *     them. Several changes between the same two operations are one failover
  */
 public record Elections(int won, int leaderChanges, int failovers) {
 
@@ -24,27 +30,33 @@ public record Elections(int won, int leaderChanges, int failovers) {
     static final Elections UNKNOWN = new Elections(0, 0, 0);
 
     private static final Pattern LEADS = Pattern.compile("this node leads: .* term=(\\d+)");
+    private static final Pattern TIME = Pattern.compile("[\\d-]{10}T[\\d:.]{12}(Z|[+-]\\d\\d:\\d\\d)");
     private static final String TRANSFERS = "to=TRANSFERRING";
 
-    private record Term(long number, Path leaderLog, boolean hasTransfer) {}
+    private record Term(long number, Instant start, Path leaderLog, boolean hasTransfer) {}
 
-    /** Takes one log per node. */
-    static Elections read(List<Path> logs) throws IOException {
+    /** Takes one log per node, and the times at which operations were acknowledged. */
+    static Elections read(List<Path> logs, NavigableSet<Instant> acknowledged) throws IOException {
         List<Term> terms = new ArrayList<>();
         for (Path log : logs) {
             terms.addAll(termsLed(log));
         }
         terms.sort(Comparator.comparingLong(Term::number));
         int leaderChanges = 0;
-        int failovers = 0;
+        Set<Instant> outageStarts = new HashSet<>();
         for (int i = 1; i < terms.size(); i++) {
             Term previous = terms.get(i - 1);
-            if (!previous.leaderLog().equals(terms.get(i).leaderLog())) {
+            Term next = terms.get(i);
+            if (!previous.leaderLog().equals(next.leaderLog())) {
                 leaderChanges++;
-                failovers += previous.hasTransfer() ? 0 : 1;
+                Instant before = acknowledged.lower(next.start());
+                Instant after = acknowledged.ceiling(next.start());
+                if (!previous.hasTransfer() && before != null && after != null) {
+                    outageStarts.add(before);
+                }
             }
         }
-        return new Elections(terms.size(), leaderChanges, failovers);
+        return new Elections(terms.size(), leaderChanges, outageStarts.size());
     }
 
     private static List<Term> termsLed(Path log) throws IOException {
@@ -54,14 +66,20 @@ public record Elections(int won, int leaderChanges, int failovers) {
             lines.forEachOrdered(line -> {
                 Matcher leads = LEADS.matcher(line);
                 if (leads.find()) {
-                    terms.add(new Term(Long.parseLong(leads.group(1)), log, false));
+                    terms.add(new Term(Long.parseLong(leads.group(1)), timeOf(line), log, false));
                 } else if (line.contains(TRANSFERS) && !terms.isEmpty()) {
-                    int last = terms.size() - 1;
-                    terms.set(last, new Term(terms.get(last).number(), log, true));
+                    Term last = terms.remove(terms.size() - 1);
+                    terms.add(new Term(last.number(), last.start(), log, true));
                 }
             });
         }
         return terms;
+    }
+
+    /** A line in another log format counts as earlier than every operation. */
+    private static Instant timeOf(String line) {
+        Matcher time = TIME.matcher(line);
+        return time.find() ? OffsetDateTime.parse(time.group()).toInstant() : Instant.MIN;
     }
 
     /** Whether one term lasted for the whole run, so that no log was truncated. */

@@ -9,11 +9,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryRecorder implements AutoCloseable {
 
+    private final Instant start = Instant.now();
     private final long startNanos = System.nanoTime();
     private final List<HistoryEvent> events = new ArrayList<>();
     private final BufferedWriter file;
@@ -75,6 +79,14 @@ final class HistoryRecorder implements AutoCloseable {
         return events.stream()
                 .filter(event -> event.type() == HistoryEvent.Type.OK)
                 .collect(Collectors.toMap(HistoryEvent::function, event -> 1, Integer::sum, TreeMap::new));
+    }
+
+    /** When operations succeeded, by the machine's clock, which the node logs use too. */
+    synchronized NavigableSet<Instant> okTimes() {
+        return events.stream()
+                .filter(event -> event.type() == HistoryEvent.Type.OK)
+                .map(event -> start.plusNanos(event.timeNanos()))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     @Override

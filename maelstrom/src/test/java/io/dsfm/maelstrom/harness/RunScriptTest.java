@@ -273,6 +273,7 @@ final class RunScriptTest {
     @MethodSource("io.dsfm.maelstrom.harness.ElectionsTest#logs")
     void aVerdictComesWithItsCoverageAndOnlyANewTermRevokesResults(ElectionsTest.Logs logs) throws Exception {
         logs.write(module.resolve("store/the-run/node-logs"));
+        Files.writeString(module.resolve("store/the-run/jepsen.log"), logs.jepsenLog());
         standIn(REFUTED, PARTITION + EMPTY_PARTITION + PARTITION, "exit 1");
 
         Run run = run(local(), "lin-kv", "--nemesis", "partition");
