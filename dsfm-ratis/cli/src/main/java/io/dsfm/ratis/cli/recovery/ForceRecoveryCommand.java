@@ -80,8 +80,12 @@ public final class ForceRecoveryCommand extends DsfmCommand {
             throw CommandException.usage(
                     "nothing was changed: bring the lost node back if you can, or run this again with --accept-loss");
         }
-        LostHistory.mark(config, data.last().term());
-        CleanShutdownFile.write(directory, Watermark.NONE);
+        try {
+            LostHistory.mark(config, data.last().term());
+            CleanShutdownFile.write(directory, Watermark.NONE);
+        } finally {
+            RootWarning.print(directory, err());
+        }
         print(node + " will vote without waiting. Do the same on a majority of the group, then start the nodes.");
         if (CallsAdvice.applies(config)) {
             print(CallsAdvice.TEXT);

@@ -214,7 +214,7 @@ public final class RecoverCommand extends DsfmCommand {
      *
      * @return the directories that could not be marked, for example on a read-only mount
      */
-    private static List<Unusable> write(RecoverableData best, String target, Set<Path> all) throws Exception {
+    private List<Unusable> write(RecoverableData best, String target, Set<Path> all) throws Exception {
         List<Unusable> unmarked = new ArrayList<>();
         boolean isMarked = false;
         try {
@@ -235,6 +235,7 @@ public final class RecoverCommand extends DsfmCommand {
                     } catch (IOException e) {
                         unmarked.add(new Unusable(directory, e));
                     }
+                    RootWarning.print(directory, err());
                 }
                 file.finish();
             }

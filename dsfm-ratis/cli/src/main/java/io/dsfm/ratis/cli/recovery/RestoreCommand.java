@@ -99,6 +99,8 @@ public final class RestoreCommand extends DsfmCommand {
         } catch (IOException | InvalidPathException e) {
             throw CommandException.failed(
                     "the restore failed and was rolled back: file=" + file + ", " + FailureReport.describe(e), e);
+        } finally {
+            RootWarning.print(config.dataDirectory(), err());
         }
     }
 
