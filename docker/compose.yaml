@@ -1,4 +1,4 @@
-# A three-node group on one machine. Run from the root of the unpacked archive, or of a clone:
+# A three-node group on one machine, for Compose 2.26 or later. Run from the root of the unpacked archive, or of a clone:
 #   docker compose -f docker/compose.yaml up --build --detach --wait
 #   ./dsfm status --nodes 127.0.0.1:8101
 # To restart a node without an outage:
@@ -57,7 +57,8 @@ services:
     init: true
     entrypoint: [bash, -c, dsfm bootstrap --config /etc/dsfm/node.yaml --deadline 5m && exec sleep infinity]
     environment: {<<: *environment, DSFM_NODE: n1}
-    healthcheck: {disable: true}
+    # Replaces the image's check, which needs a node. Compose 2 cannot wait for a container whose check is disabled.
+    healthcheck: {test: [CMD, 'true']}
     volumes: [./node.yaml:/etc/dsfm/node.yaml:ro]
     # Otherwise the image's VOLUME leaves an anonymous volume behind at every `down`.
     tmpfs: [/var/lib/dsfm]

@@ -39,7 +39,10 @@ record ComposeProject(Engine engine, Path file, List<String> variables) {
                 return isHealthy(node);
             });
         }
-        Network.await("Compose has seen that all nodes are healthy", () -> !up.isAlive());
+        Network.await("Compose has seen that all containers are healthy", () -> {
+            boolean unused = engine.isHealthy(container("bootstrap")); // Compose reports a failure
+            return !up.isAlive();
+        });
         assertThat(up.exitValue()).as(() -> machine.log("compose")).isZero();
     }
 
