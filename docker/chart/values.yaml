@@ -14,6 +14,9 @@ join: []
 leaderPriorities: {}
 # Whether `helm install` starts a Job that founds the group if all nodes are empty. The nodes themselves never do.
 bootstrap: true
+# New pods mount their volumes, but run no node, so that you can run `dsfm restore`, `recover` or `force-recovery` in them.
+# They also get the archive's secret, serviceAccount and volumeClaim.
+maintenance: false
 
 # Keys of the node configuration (docs/reference/configuration.md). The chart sets node, data-directory, bootstrap,
 # listen, members, tls and api.address.
@@ -57,7 +60,7 @@ archive:
   # A Secret with the AWS_ environment variables, or a service account that has a role.
   secret: ''
   serviceAccount: ''
-  # A claim to mount at /archive. With several replicas, it must be ReadWriteMany.
+  # A claim to mount at /archive. With several replicas or with maintenance, it must be ReadWriteMany.
   volumeClaim: ''
   replicas: 2
   # Additional arguments of `dsfm archive`, such as [--retain, 30d].

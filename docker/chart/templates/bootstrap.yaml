@@ -1,4 +1,4 @@
-{{- if and .Values.bootstrap .Release.IsInstall -}}
+{{- if and .Values.bootstrap .Release.IsInstall (not .Values.maintenance) -}}
 # Founds the group if all nodes are empty, and does nothing if the group exists.
 {{- /* Not a post-install hook: `helm install --wait` runs hooks once the pods are ready, and that needs the group. */}}
 apiVersion: batch/v1

@@ -23,8 +23,8 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
 subjects:
   - {kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace | quote }}}
-{{- /* A joining pod is not ready until the operator promotes it, so the script would wait in vain. */}}
-{{- if not .Values.join }}
+{{- /* A pod that is joining or in maintenance is not ready until the operator acts, so the script would wait in vain. */}}
+{{- if not (or .Values.join .Values.maintenance) }}
 ---
 apiVersion: batch/v1
 kind: Job

@@ -3,6 +3,9 @@
 {{- /* The kubelet has no client certificate. */}}
 {{- $isMutual := eq .Values.tls.clientCertificates "required" }}
 {{- $alive := ternary "tcpSocket: {port: http}" (printf "httpGet: {path: /livez, port: http%s}" $scheme) $isMutual }}
+{{- $isMaintenance := not (empty .Values.maintenance) }}
+{{- /* Only a restore needs access to the archive. */}}
+{{- $archive := ternary (default dict .Values.archive) (dict) $isMaintenance }}
 {{- $nodes := list }}
 {{- range include "dsfm.pods" . | splitList " " }}
 {{- $nodes = append $nodes (printf "%s.%s%s:8000" . $name $.Values.hostSuffix) }}
@@ -33,6 +36,9 @@ spec:
     spec:
       {{- include "dsfm.pod" . | nindent 6 }}
       automountServiceAccountToken: false
+      {{- with $archive.serviceAccount }}
+      serviceAccountName: {{ . | quote }}
+      {{- end }}
       # Covers the preStop hook and the node's shutdown.
       terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds .Values.shutdownSeconds }}
       {{- if .Values.onePerMachine }}
@@ -47,7 +53,8 @@ spec:
       topologySpreadConstraints: {{- . | nindent 8 }}
       {{- end }}
       containers:
-        - name: dsfm
+        {{- /* The rollout script replaces a pod at once if it has no running container named dsfm. */}}
+        - name: {{ ternary "maintenance" "dsfm" $isMaintenance }}
           {{- include "dsfm.image" . | nindent 10 }}
           workingDir: /var/lib/dsfm
           command: [bash, -c]
@@ -56,10 +63,16 @@ spec:
               # Kubernetes updates a ConfigMap's files under running pods. Each pod works with a copy, so that an upgrade
               # reaches neither its probes nor a restarted container.
               if [ ! -e /etc/dsfm/.copied ]; then cp -L /etc/dsfm-latest/* /etc/dsfm && touch /etc/dsfm/.copied || exit; fi
+              {{- if $isMaintenance }}
+              # Process 1 ignores SIGTERM unless it has a handler.
+              trap 'kill $!; exit 0' TERM
+              sleep infinity & wait
+              {{- else }}
               # Only a pod that is joining the group has a file of its own.
               own=/etc/dsfm/$DSFM_NODE.join.yaml
               if [ -e "$own" ]; then exec dsfm node --join --config "$own" "$@"; fi
               exec dsfm node --config /etc/dsfm/node.yaml "$@"
+              {{- end }}
             - dsfm
             {{- range .Values.nodeOptions }}
             - {{ quote . }}
@@ -75,6 +88,9 @@ spec:
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+          {{- with $archive.secret }}
+          envFrom: [{secretRef: {name: {{ . | quote }}}}]
+          {{- end }}
           ports:
             - {name: nodes, containerPort: 7000}
             - {name: clients, containerPort: 8000}
@@ -82,6 +98,7 @@ spec:
             {{- if (.Values.api).enabled }}
             - {name: api, containerPort: 6100}
             {{- end }}
+          {{- if not $isMaintenance }}
           startupProbe:
             {{ $alive }}
             periodSeconds: 2
@@ -91,6 +108,8 @@ spec:
             {{ $alive }}
             periodSeconds: 10
             timeoutSeconds: 5
+          {{- end }}
+          {{- /* It fails during maintenance, so that the disruption budget counts the node as down. */}}
           readinessProbe:
             {{- if $isMutual }}
             exec:
@@ -103,11 +122,13 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             {{- end }}
+          {{- if not $isMaintenance }}
           lifecycle:
             # For `kubectl delete pod`, which ignores the disruption budget. A hook can only delay the stop.
             preStop:
               exec:
                 command: [env, DSFM_JAVA_OPTS=, dsfm, safe-to-stop, --deadline, {{ int .Values.stopWaitSeconds }}s, --config, /etc/dsfm/node.yaml]
+          {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           {{- include "dsfm.containerSecurity" . | nindent 10 }}
           volumeMounts:
@@ -116,10 +137,16 @@ spec:
             - {name: data, mountPath: /var/tmp, subPath: tables}
             - {name: config, mountPath: /etc/dsfm-latest, readOnly: true}
             - {name: pod-config, mountPath: /etc/dsfm}
+            {{- if $archive.volumeClaim }}
+            - {name: archive, mountPath: /archive}
+            {{- end }}
             {{- include "dsfm.mounts" . | nindent 12 }}
       volumes:
         - name: pod-config
           emptyDir: {}
+        {{- with $archive.volumeClaim }}
+        - {name: archive, persistentVolumeClaim: {claimName: {{ . | quote }}}}
+        {{- end }}
         {{- include "dsfm.volumes" . | nindent 8 }}
   volumeClaimTemplates:
     - metadata:

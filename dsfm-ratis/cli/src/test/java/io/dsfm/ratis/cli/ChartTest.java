@@ -184,6 +184,22 @@ final class ChartTest {
                 .containsExactly("orders-0", "orders-1", "orders-2", "orders-4");
     }
 
+    @Test
+    void onlyPodsInMaintenanceReachTheArchiveAndNothingRestartsThemOrWaitsForThem() throws Exception {
+        String values = "archive.secret=keys,archive.volumeClaim=nfs,archive.serviceAccount=role,rollout.image=tools";
+        String[] access = {"'secretRef':{'name':'keys'}", "'claimName':'nfs'", "'/archive'", "'role'"};
+        List<JsonObject> manifests = render("--set=maintenance=true", values);
+        List<JsonObject> usual = render("--set=maintenance=false", values);
+
+        assertThat(ofKind("Job", manifests)).isEmpty();
+        assertThat(ofKind("StatefulSet", manifests).get(0).toString().replace('"', '\''))
+                .contains(access)
+                .contains("readinessProbe")
+                .doesNotContain("dsfm node", "startupProbe", "livenessProbe", "preStop");
+        assertThat(ofKind("StatefulSet", usual).get(0).toString().replace('"', '\''))
+                .doesNotContain(access);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

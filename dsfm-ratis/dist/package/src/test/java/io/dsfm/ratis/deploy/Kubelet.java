@@ -33,9 +33,13 @@ final class Kubelet implements AutoCloseable {
             #!/usr/bin/env bash
             set -eu
             PATH=${PATH#*:}
-            [[ ${3:-} == exec ]] || exec kubectl "$@"
-            kubectl "$1" "$2" auth can-i --quiet create "pods/$4" --subresource exec
-            exec bash "${0%/*}/enter-$4" "${@:8}"
+            [[ $1 == --namespace ]] || set -- --namespace default "$@"
+            [[ $3 == exec ]] || exec kubectl "$@"
+            if [[ $4 == -i ]]; then set -- "${@:1:3}" "${@:5}"; else exec </dev/null; fi
+            pod=$4
+            kubectl "$1" "$2" auth can-i --quiet create "pods/$pod" --subresource exec </dev/null
+            until [[ $1 == -- ]]; do shift; done
+            exec bash "${0%/*}/enter-$pod" "${@:2}"
             """;
 
     private final Network network;
@@ -63,6 +67,24 @@ final class Kubelet implements AutoCloseable {
     void crash(String name) {
         broken.add(name);
         running.get(name).process().destroyForcibly();
+    }
+
+    /** Waits until a pod's container has this name, and has copied its configuration. */
+    void awaitContainer(String name, String container) throws Exception {
+        Network.await(name + " runs the container " + container, () -> {
+            assertThat(failures).isEmpty();
+            Pod pod = running.get(name);
+            return pod != null
+                    && pod.containerName().equals(container)
+                    && pod.host().run("test", "-e", "/etc/dsfm/.copied").isGood();
+        });
+    }
+
+    /** Crashes a pod as {@link #crash} does, and empties its volume. */
+    void loseVolume(String name) throws Exception {
+        crash(name);
+        Network.await(name + " has stopped", () -> !running.containsKey(name));
+        network.machine().output("rm", "-r", network.volume(name).toString());
     }
 
     void repair(String name) {
@@ -116,7 +138,7 @@ final class Kubelet implements AutoCloseable {
         }
         String uid = manifest.at("/metadata/uid").asText();
         while (!deletedUids.contains(uid)) {
-            report(name, false, false);
+            report(name, manifest.get("spec"), false, false);
             if (!broken.contains(name)) {
                 runNode(name, uid, manifest.get("spec"));
             }
@@ -146,17 +168,17 @@ final class Kubelet implements AutoCloseable {
         Files.writeString(bin.resolve("enter-" + name), "exec " + entrance + "\"$@\"\n");
         running.put(name, pod);
         network.publish(name + "." + spec.get("subdomain").asText(), pod.address());
-        report(name, true, false);
+        report(name, spec, true, false);
         boolean isReady = false;
         while (!deletedUids.contains(uid) && !pod.process().waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
             if (pod.passes("readinessProbe") != isReady) {
                 isReady = !isReady;
-                report(name, true, isReady);
+                report(name, spec, true, isReady);
             }
         }
         if (pod.process().isAlive()) {
             List<String> up = running.keySet().stream().sorted().toList();
-            int hook = pod.preStop().exitCode();
+            int hook = spec.at("/containers/0").has("lifecycle") ? pod.preStop().exitCode() : 0;
             running.remove(name);
             stops.add(name + " up=" + up + " preStop=" + hook + " exit=" + pod.terminate());
         } else {
@@ -166,14 +188,15 @@ final class Kubelet implements AutoCloseable {
         network.unplug(pod.host());
     }
 
-    private void report(String name, boolean isRunning, boolean isReady) throws Exception {
+    private void report(String name, JsonNode spec, boolean isRunning, boolean isReady) throws Exception {
         String state = isRunning
                 ? "\"running\": {\"startedAt\": \"" + Instant.now().truncatedTo(ChronoUnit.SECONDS) + "\"}"
                 : "\"waiting\": {\"reason\": \"CrashLoopBackOff\"}";
+        String container = spec.at("/containers/0/name").asText();
         api.call("PATCH", "pods/" + name + "/status", """
                 {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "%s"}],
-                            "containerStatuses": [{"name": "dsfm", "state": {%s}}]}}
-                """.formatted(isReady ? "True" : "False", state));
+                            "containerStatuses": [{"name": "%s", "state": {%s}}]}}
+                """.formatted(isReady ? "True" : "False", container, state));
     }
 
     @Override

@@ -103,10 +103,15 @@ final class Network implements AutoCloseable {
         return "192.0.2." + ++lastAddress;
     }
 
+    /** The directory that containers of this name have as /var/lib/dsfm. */
+    Path volume(String name) {
+        return folder.resolve("volumes").resolve(name);
+    }
+
     /** Creates a container. It gets the volume that earlier containers of this name had. */
     synchronized Host container(String name, String address, Map<String, String> files, Map<String, String> variables)
             throws Exception {
-        Host host = host(name, folder.resolve("volumes").resolve(name), MACHINE, files, variables);
+        Host host = host(name, volume(name), MACHINE, files, variables);
         String link = "veth" + host.pid();
         machine.output(
                 "ip",

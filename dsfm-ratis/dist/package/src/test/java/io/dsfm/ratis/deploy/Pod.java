@@ -115,6 +115,10 @@ final class Pod {
         return process;
     }
 
+    String containerName() {
+        return container.get("name").asText();
+    }
+
     String address() {
         return address;
     }
