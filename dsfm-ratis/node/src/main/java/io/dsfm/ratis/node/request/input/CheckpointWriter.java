@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Version 1.0 verifies only the checkpoints of earlier entries. While a member may run it, every checkpoint is of that kind,
  * so that a member with other outputs is quarantined before it can lead.
  *
- * <p>Threading: the input path's duty cycle. Any thread may call {@link #isDue} and {@link #request}.
+ * <p>Threading: the input path's duty cycle. Any thread may call {@link #isDue}, {@link #hasCovered} and {@link #request}.
  */
 final class CheckpointWriter {
 
@@ -76,6 +76,11 @@ final class CheckpointWriter {
             return execution.dueCheckpoint(currentTerm, 0).sequence() > 0;
         }
         return appending == null && rule.isDue();
+    }
+
+    /** Whether this node has written a checkpoint for this sequence in its term. */
+    boolean hasCovered(long sequence) {
+        return rule.written().sequence() >= sequence;
     }
 
     Input.Checkpoint next() {

@@ -57,6 +57,9 @@ public final class InputPath {
     /** Inputs that make no progress for this long show that the group does not serve, whatever its leader's state is. */
     private static final long STALL_NANOS = 500_000_000L;
 
+    /** A recheck stays overdue while another thread is in an append, and the background thread must not spin meanwhile. */
+    static final long RECHECK_SLEEP_NANOS_MIN = 1_000_000L;
+
     private final LeaderInputs leaderInputs;
     private final LogWriter log;
     private final ExecutionView execution;
@@ -358,7 +361,9 @@ public final class InputPath {
     private boolean isHeldBack(boolean isCheckpointDue) {
         long nowNanos = nanoClock.getAsLong();
         Progress reached = execution.progress();
-        boolean isEarly = pipeline.awaitsExecution(reached.index(), nowNanos)
+        // If results need agreement, those of an executed entry can become due while the leader executes the next.
+        boolean isForExecutedEntry = isCheckpointDue && !checkpoints.hasCovered(reached.sequence());
+        boolean isEarly = !isForExecutedEntry && pipeline.awaitsExecution(reached.index(), nowNanos)
                 || !isCheckpointDue && pipeline.holdsBack(waiting.size(), waiting.payloadBytes(), nowNanos);
         boolean isHeld = isEarly && !timers.isDue(reached);
         if (isHeld && !isRecheckPending) {
@@ -373,7 +378,10 @@ public final class InputPath {
     long sleepNanos() {
         observe(leaderInputs.nextTimestampNanos(0));
         long timerNanos = timers.sleepNanos();
-        return isRecheckPending ? Math.min(timerNanos, recheckNanos - nanoClock.getAsLong()) : timerNanos;
+        if (!isRecheckPending) {
+            return timerNanos;
+        }
+        return Math.min(timerNanos, Math.max(recheckNanos - nanoClock.getAsLong(), RECHECK_SLEEP_NANOS_MIN));
     }
 
     private void observe(long logNanos) {

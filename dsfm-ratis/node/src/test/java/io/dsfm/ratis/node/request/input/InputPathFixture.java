@@ -97,10 +97,14 @@ abstract class InputPathFixture implements LogWriter {
     }
 
     static Progress progress(long index, int version) {
+        return progress(index, 0, version);
+    }
+
+    static Progress progress(long index, long sequence, int version) {
         return new Progress(
                 index,
                 1,
-                0,
+                sequence,
                 0,
                 0,
                 0,

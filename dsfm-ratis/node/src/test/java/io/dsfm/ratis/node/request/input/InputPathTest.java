@@ -134,15 +134,42 @@ final class InputPathTest extends InputPathFixture {
     @Test
     void aResultDoesNotWaitLongForASlowCallInItsEntry() {
         InputPath path = pathThatIsExecuting();
-        nanos += Pipeline.HOLD_NANOS - 5;
+        nanos += Pipeline.HOLD_NANOS / 2;
         due = new Input.Checkpoint(1, 1);
         assertThat(path.doWork()).isFalse();
-        assertThat(path.sleepNanos()).isEqualTo(5);
+        assertThat(path.sleepNanos()).isEqualTo(Pipeline.HOLD_NANOS / 2);
 
-        nanos += 5;
+        nanos += Pipeline.HOLD_NANOS / 2;
 
         assertThat(path.doWork()).isTrue();
         assertThat(InputBatchCodec.checkpoint(lastEntry)).isEqualTo(due);
+    }
+
+    @Test
+    void aResultThatIsAgreedLateDoesNotWaitForASlowCallInTheNextEntry() {
+        InputPath path = pathThatIsExecuting();
+        mostAdvanced = progress(lastIndex, 1, Versions.ANY);
+        offer(path, input(2, 1));
+        assertThat(path.doWork()).isTrue();
+
+        due = new Input.Checkpoint(1, 1);
+
+        assertThat(path.mayAppend()).isTrue();
+        assertThat(path.doWork()).isTrue();
+        assertThat(InputBatchCodec.checkpoint(lastEntry)).isEqualTo(due);
+        due = new Input.Checkpoint(2, 2);
+        assertThat(path.doWork()).as("a part of the entry in progress").isFalse();
+    }
+
+    @Test
+    void theBackgroundThreadSleepsEvenIfARecheckIsOverdue() {
+        InputPath path = pathThatIsExecuting();
+        offer(path, input(2, 1));
+        assertThat(path.doWork()).isFalse();
+
+        nanos += 2 * Pipeline.HOLD_NANOS;
+
+        assertThat(path.sleepNanos()).isEqualTo(InputPath.RECHECK_SLEEP_NANOS_MIN);
     }
 
     @Test
