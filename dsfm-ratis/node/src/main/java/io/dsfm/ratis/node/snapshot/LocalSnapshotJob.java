@@ -209,11 +209,12 @@ final class LocalSnapshotJob {
     private void write(LocalSnapshotDirectory directory, IntToLongFunction buildOfVersion) throws IOException {
         steps.report(() -> "writing a local snapshot");
         long startNanos = System.nanoTime();
+        long restedBeforeNanos = steps.control().restedNanos(); // while it wrote a portable snapshot
         for (LocalPart part : parts) {
             part.writeTo(directory.ofInstance(part.instance().ordinal()));
         }
         directory.recordBuild(buildOfVersion);
-        writeNanos = System.nanoTime() - startNanos - steps.control().restedNanos();
+        writeNanos = System.nanoTime() - startNanos - (steps.control().restedNanos() - restedBeforeNanos);
     }
 
     /** Releases every part even if one fails. */
