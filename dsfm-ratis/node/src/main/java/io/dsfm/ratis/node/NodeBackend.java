@@ -4,6 +4,7 @@ import io.dsfm.ratis.client.DatedAnswer;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.access.TokenVerifier;
@@ -250,8 +251,9 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public int declaredOutputBytes() {
-        return execution.mostAdvanced().progress().declaredOutputBytes();
+    public int bufferBytesMin(int configuredOutputBytes) {
+        int declaredBytes = execution.mostAdvanced().progress().declaredOutputBytes();
+        return OutputLimit.bufferBytesMin(configuredOutputBytes, declaredBytes);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.network.gateway;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.network.access.ReadLog;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.RateLimitedWarning;
@@ -39,7 +38,6 @@ record GatewayContext(
 
     /** Returns the limit of one connection's send buffer. */
     int connectionBytes() {
-        int bytesMin = OutputLimit.bufferBytesMin(limits.outputBytes(), node.declaredOutputBytes());
-        return Math.max(limits.connectionBytes(), bytesMin);
+        return Math.max(limits.connectionBytes(), node.bufferBytesMin(limits.outputBytes()));
     }
 }

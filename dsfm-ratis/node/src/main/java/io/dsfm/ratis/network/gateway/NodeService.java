@@ -95,8 +95,11 @@ public interface NodeService {
         return null;
     }
 
-    /** Returns the room for an output that the active version declares. Any thread may ask, and it takes no lock. */
-    default int declaredOutputBytes() {
+    /**
+     * Returns the send buffer that a client needs for the outputs that the active version declares, or 0 for any. Any thread may ask,
+     * and it takes no lock.
+     */
+    default int bufferBytesMin(int configuredOutputBytes) {
         return 0;
     }
 

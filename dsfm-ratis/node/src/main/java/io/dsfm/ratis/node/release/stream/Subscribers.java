@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.release.stream;
 
-import io.dsfm.ratis.network.gateway.FairShare;
+import io.dsfm.ratis.network.access.FairShare;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.stored.results.ResultStore;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.release.stream;
 
 import com.google.protobuf.ByteString;
-import io.dsfm.ratis.network.gateway.FairShare;
+import io.dsfm.ratis.network.access.FairShare;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;

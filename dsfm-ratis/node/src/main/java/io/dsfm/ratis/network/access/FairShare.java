@@ -1,4 +1,4 @@
-package io.dsfm.ratis.network.gateway;
+package io.dsfm.ratis.network.access;
 
 import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.tls.Caller;
