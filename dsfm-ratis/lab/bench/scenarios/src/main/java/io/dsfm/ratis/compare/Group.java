@@ -136,7 +136,7 @@ final class Group implements AutoCloseable {
         return answers;
     }
 
-    /** Makes all nodes take a snapshot at once, as they do when one is due. */
+    /** Makes all nodes take a snapshot simultaneously, as they do when one is due. */
     CompletableFuture<Void> snapshotAll() {
         List<CompletableFuture<?>> snapshots = new ArrayList<>();
         for (HostPort address : clientAddresses) {

@@ -134,7 +134,7 @@ final class Loads implements AutoCloseable {
         return Figures.of(LEDGER_TRICKLE.apply(this::transfer, conditions.seconds(10)));
     }
 
-    /** Whether a snapshot falls into the other workloads is chance. The first one is left out, because a node also tries it. */
+    /** Whether a snapshot falls into the other workloads is chance. The first one only warms up the code. */
     private Figures duringSnapshots() throws InterruptedException {
         group.snapshotAll().join();
         CompletableFuture<Void> snapshots = group.snapshotAll();
