@@ -21,8 +21,6 @@ final class CheckIT {
 
     private static final Path NODE_MODULE = Path.of("../../node").toAbsolutePath();
     private static final int FAILED = 5;
-    /** A stale read needs a failover before the old leader steps down, which a busy machine does not always manage. */
-    private static final int STALE_READ_ATTEMPTS = 8;
 
     private static final String LEDGER_TABLE = "private final Table<Long, Account> accounts;";
     private static final String LEDGER_OPENS = "setCents(request.getCents()).build();\n        accounts.put";
@@ -189,11 +187,7 @@ final class CheckIT {
                 bug.group(2),
                 bug.group(3));
 
-        String[] options = {"--jar", counter.jar().toString(), "--faults", "isolated-leader", "--rounds", "2"};
-        Run check = onBuggyNodes.check(options);
-        for (int attempts = 1; check.isGood() && attempts < STALE_READ_ATTEMPTS; attempts++) {
-            check = onBuggyNodes.check(options);
-        }
+        Run check = onBuggyNodes.check("--jar", counter.jar().toString(), "--faults", "isolated-leader");
 
         assertThat(check.exitCode()).as(check.output()).isEqualTo(FAILED);
         assertThat(check.output()).contains("FAILED: stale read", "a fault in DSFM, not in your application");

@@ -53,6 +53,7 @@ final class Clients implements AutoCloseable {
     private final Thread sender = Daemons.named("check-calls").newThread(this::sendUntilStopped);
     private int sent;
     private volatile int endedCount;
+    private volatile int lastEndedInput;
     private volatile boolean isStopped;
     private volatile @Nullable Throwable sourceFailure;
 
@@ -85,13 +86,24 @@ final class Clients implements AutoCloseable {
      * or is too slow.
      */
     void awaitCalls(int count, BooleanSupplier isHealthy, Duration timeout) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
         int target = Math.max(endedCount, orderedCalls) + count;
+        await(() -> endedCount >= target, isHealthy, timeout);
+    }
+
+    /** Waits until another input has ended. Gives up like {@link #awaitCalls}. */
+    void awaitInput(BooleanSupplier isHealthy, Duration timeout) throws InterruptedException {
+        int before = lastEndedInput;
+        await(() -> lastEndedInput != before, isHealthy, timeout);
+    }
+
+    private void await(BooleanSupplier isReached, BooleanSupplier isHealthy, Duration timeout)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         boolean isOver = false;
         while (!isOver) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             boolean cannotContinue = sourceFailure != null || !isHealthy.getAsBoolean();
-            isOver = endedCount >= target || cannotContinue || System.nanoTime() - deadline > 0;
+            isOver = isReached.getAsBoolean() || cannotContinue || System.nanoTime() - deadline > 0;
         }
     }
 
@@ -181,6 +193,9 @@ final class Clients implements AutoCloseable {
             clients.get(call.client()).onEnded(call);
             calls.add(call);
             endedCount = calls.size();
+            if (!call.request().isQuery()) {
+                lastEndedInput = call.number();
+            }
         }
         return call;
     }

@@ -123,7 +123,7 @@ public final class FaultRun {
             progress.accept("fault " + (injected.size() + 1) + " of "
                     + schedule.strikes().size() + ": " + description);
             try {
-                endure(strike, description, group, watch);
+                endure(strike, description, group, watch, clients);
             } catch (ClusterException e) {
                 watch.report(String.valueOf(e.getMessage()));
             }
@@ -168,7 +168,7 @@ public final class FaultRun {
     }
 
     /** Injects a fault, lets it last, and heals it. */
-    private void endure(Schedule.Strike strike, String description, RealGroup group, GroupWatch watch)
+    private void endure(Schedule.Strike strike, String description, RealGroup group, GroupWatch watch, Clients clients)
             throws IOException, InterruptedException {
         Deploy deploy = null;
         if (strike.prelude() == Schedule.Prelude.DEPLOY) {
@@ -181,6 +181,10 @@ public final class FaultRun {
         long fromNanos = now();
         try {
             Healer healer = inject(strike, group);
+            if (strike.fault() == Fault.ISOLATED_LEADER) {
+                // A read can be stale only once the other side has a newer result, so the duration counts from then.
+                clients.awaitInput(watch::poll, CALM_TIMEOUT);
+            }
             TimeUnit.MILLISECONDS.sleep(strike.durationMillis());
             healer.heal();
         } finally {

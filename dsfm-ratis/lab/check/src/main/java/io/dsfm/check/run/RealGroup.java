@@ -52,6 +52,12 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
     private static final int TRANSFER_ATTEMPTS = 3;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
+    /**
+     * A leader without a quorum steps down after its maximum election timeout. With the default, it has often done so before
+     * the other nodes release their first result, and then no read can be stale. The other nodes keep the default, so that
+     * they detect a silent leader within a fault's duration.
+     */
+    private static final Duration PATIENT_ELECTION_MAX = Duration.ofSeconds(3);
 
     private final LocalCluster cluster;
     private final Links links;
@@ -130,12 +136,19 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
                         given.variants(),
                         given.release(),
                         given.arbiter(),
-                        given.timeouts(),
+                        timeouts(given),
                         limits(given.limits(), application),
                         new NodeConfig.Snapshots(
                                 usual.everyEntries(), usual.everyBytes(), SNAPSHOTS_KEPT_MAX, usual.segmentBytes()),
                         given.sessions())
                 .with(tokens.configure(network));
+    }
+
+    private static NodeConfig.Timeouts timeouts(NodeConfig given) {
+        NodeConfig.Timeouts usual = given.timeouts();
+        return given.node().equals(Schedule.PATIENT_NODE)
+                ? usual.withElection(usual.electionMin(), PATIENT_ELECTION_MAX)
+                : usual;
     }
 
     private static NodeConfig.Limits limits(NodeConfig.Limits usual, Application application) {

@@ -17,6 +17,9 @@ public record Schedule(long seed, List<Strike> strikes) {
 
     static final List<String> NODES = List.of("n1", "n2", "n3");
 
+    /** The leader that {@link Fault#ISOLATED_LEADER} cuts off. {@link RealGroup} makes it slow to step down. */
+    static final String PATIENT_NODE = "n3";
+
     private static final int MIN_DURATION_MILLIS = 1_200;
     private static final int MAX_DURATION_MILLIS = 2_200;
     private static final int MAX_SNAPSHOT_LEAD_MILLIS = 150;
@@ -97,7 +100,9 @@ public record Schedule(long seed, List<Strike> strikes) {
     }
 
     private static Strike strike(Fault fault, Prelude prelude, Random random) {
-        String leader = oneOf(NODES, random);
+        // Drawn for every fault, so that a seed of an earlier version keeps its other faults.
+        String drawn = oneOf(NODES, random);
+        String leader = fault == Fault.ISOLATED_LEADER ? PATIENT_NODE : drawn;
         // Two faults in three strike the leader, which has the calls in flight.
         String target = random.nextBoolean() ? leader : oneOf(NODES, random);
         Partition partition = Partition.of(oneOf(Partition.shapes(NODES), random), NODES, random);

@@ -25,6 +25,13 @@ final class ScheduleTest {
     }
 
     @Test
+    void theIsolatedLeaderIsTheNodeThatIsSlowToStepDown() throws Exception {
+        Schedule schedule = Schedule.of(1, List.of(Fault.ISOLATED_LEADER), Schedule.ROUNDS_MAX, false);
+
+        assertThat(schedule.strikes()).map(Schedule.Strike::leader).containsOnly(Schedule.PATIENT_NODE);
+    }
+
+    @Test
     void evenASingleFaultHasTheDeploy() throws Exception {
         assertThat(Schedule.of(1, List.of(Fault.KILL), 1, true).strikes())
                 .map(Schedule.Strike::prelude)
