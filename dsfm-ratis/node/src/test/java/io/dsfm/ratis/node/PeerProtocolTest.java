@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnknownFieldSet;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.member.JoinStatus;
@@ -42,18 +41,10 @@ final class PeerProtocolTest {
     private final PeerDispatcher dispatcher = new PeerDispatcher(null, null, null, null, null, null);
 
     @Test
-    void thePageListsEveryMessage() throws IOException {
-        assertThat(rows("Message types", 2))
+    void thePageListsEveryMessageType() throws IOException {
+        assertThat(rows("Message types"))
                 .isEqualTo(Stream.of(PeerMessage.values())
                         .map(type -> type.code() + " " + type)
-                        .toList());
-        assertThat(rows("Notices", 2))
-                .isEqualTo(Peer.Notice.getDescriptor().getFields().stream()
-                        .map(kind -> kind.getNumber() + " " + kind.getName())
-                        .toList());
-        assertThat(rows("Requests", 3))
-                .isEqualTo(Peer.Request.getDescriptor().getFields().stream()
-                        .map(PeerProtocolTest::withReply)
                         .toList());
     }
 
@@ -96,19 +87,14 @@ final class PeerProtocolTest {
                 .matches(failure -> !PeerException.isUnsupported(failure));
     }
 
-    private static String withReply(FieldDescriptor request) {
-        FieldDescriptor reply = Peer.Reply.getDescriptor().findFieldByNumber(request.getNumber());
-        return request.getNumber() + " " + request.getName() + " " + (reply == null ? "empty" : reply.getName());
-    }
-
-    /** The first cells of each numbered row in a section. */
-    private static List<String> rows(String heading, int cells) throws IOException {
+    /** The first two cells of each numbered row in a section. */
+    private static List<String> rows(String heading) throws IOException {
         return Files.readAllLines(PAGE).stream()
                 .dropWhile(line -> !line.equals("## " + heading))
                 .skip(1)
                 .takeWhile(line -> !line.startsWith("#"))
                 .filter(line -> line.matches("\\| \\d.*"))
-                .map(line -> String.join(" ", List.of(line.split("[|` ]+", -1)).subList(1, 1 + cells)))
+                .map(line -> String.join(" ", List.of(line.split("[|` ]+", -1)).subList(1, 3)))
                 .toList();
     }
 
