@@ -28,7 +28,7 @@ public interface InputContext {
 
     /**
      * Who sent the input, as the node authenticated it: the name in a client's certificate, or {@code token:} and the subject
-     * of a bearer token. Empty for a timer, for an anonymous client, and unless the nodes' {@code callers} setting is on.
+     * of a bearer token. Empty for a timer, and for an anonymous client.
      */
     default String caller() {
         return "";

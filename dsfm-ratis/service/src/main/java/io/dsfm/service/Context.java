@@ -23,7 +23,7 @@ public interface Context {
 
     /**
      * Who made the call, as the node authenticated it: the name in a client's certificate, or {@code token:} and the subject of
-     * a bearer token. Empty in a timer handler, for an anonymous client, and unless the nodes' {@code callers} setting is on.
+     * a bearer token. Empty in a timer handler, and for an anonymous client.
      * For a call from a group, and in the handler of its reply, it is always {@code dsfm:} and the other group's name.
      * A query can use only this method, {@link #requireCaller}, {@link #isLocal} and {@link #shard}.
      */
