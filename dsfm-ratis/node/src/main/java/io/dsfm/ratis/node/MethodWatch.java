@@ -136,13 +136,9 @@ final class MethodWatch implements Runnable {
         return warnings;
     }
 
-    /** Like {@link #warnings()}, for a version that is about to be activated. */
+    /** Describes the methods that permissions name, and that a version lacks which is about to be activated. */
     List<String> warnings(int version) {
-        List<String> warnings = new ArrayList<>(ReplyHandlerCheck.warnings(installed.buildsOf(version)));
         MethodSet methods = callers.reserved().isEmpty() ? MethodSet.EMPTY : installed.ofVersion(version);
-        if (!methods.names().isEmpty()) {
-            warnings.addAll(check.warnings(version, methods.names()));
-        }
-        return warnings;
+        return methods.names().isEmpty() ? List.of() : check.warnings(version, methods.names());
     }
 }

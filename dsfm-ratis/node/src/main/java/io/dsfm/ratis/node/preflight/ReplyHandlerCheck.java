@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Warns of an ambiguous reply handler in a jar with the service library of version 1.0, which chooses a handler by the request's
- * type alone. Such a jar is not refused, because it must still replay its log and hand its state to the corrected version.
+ * Finds an ambiguous reply handler in a jar with the service library of version 1.0, which chooses a handler by the request's
+ * type alone. Activating such a jar counts as a breaking change. A node still runs it, with a warning, because it must replay its
+ * log, and because the handler may be shared on purpose.
  *
  * <p>Threading: thread-safe.
  */
@@ -47,12 +48,12 @@ public final class ReplyHandlerCheck {
         for (Method handler : service.getMethods()) {
             if (isChosenByType(handler)) {
                 ambiguity(build, service, handler)
-                        .ifPresent(
-                                calls -> warnings.add(
-                                        "an @OnReply handler may be ambiguous, because a jar that was built with DSFM 1.0 runs it for"
-                                                + " every call with its request type: handler=" + handler.getName()
-                                                + ", version=" + build.specificationVersion() + ", " + calls
-                                                + "; update the project, name the method as in @OnReply(\"METHOD\"), and deploy a new version"));
+                        .ifPresent(calls -> warnings.add(
+                                "an @OnReply handler may be ambiguous, because a jar that was built with DSFM 1.0 runs it for"
+                                        + " every call with its request type: handler=" + handler.getName()
+                                        + ", version=" + build.specificationVersion() + ", " + calls
+                                        + "; unless it is right for all of them, update the project, name the method as in"
+                                        + " @OnReply(\"METHOD\"), and deploy a new version"));
             }
         }
         return warnings;

@@ -47,14 +47,9 @@ public final class InstalledMethods {
 
     /** Returns the methods of a version's builds, including a staged one. */
     public MethodSet ofVersion(int version) {
-        return union(buildsOf(version).stream().map(StateMachineProvider::schema));
-    }
-
-    /** Returns a version's builds, including a staged one. */
-    public List<StateMachineProvider> buildsOf(int version) {
-        return providers()
+        return union(providers()
                 .filter(provider -> provider.specificationVersion() == version)
-                .toList();
+                .map(StateMachineProvider::schema));
     }
 
     private Stream<StateMachineProvider> providers() {

@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.preflight.ReplyHandlerCheck;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.FinalEntries;
 import io.dsfm.ratis.node.request.input.InputPath;
@@ -227,6 +228,7 @@ public final class VersionChange implements Runnable {
         List<SchemaChange> changes =
                 builds.changes(builds.schema(tried.getPresentVersion()), request.version(), request.jars());
         tried.addAllBreakingChanges(VersionArchive.descriptions(changes, Impact.BREAKING))
+                .addAllBreakingChanges(ReplyHandlerCheck.warnings(builds.providers(request.version(), request.jars())))
                 .addAllWarnings(VersionArchive.descriptions(changes, Impact.NOTICE))
                 .addAllWarnings(stateWarnings.orElse(VersionArchive.descriptions(changes, Impact.UNUSED_STATE)));
     }
