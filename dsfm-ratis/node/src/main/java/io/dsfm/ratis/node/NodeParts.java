@@ -353,7 +353,12 @@ final class NodeParts {
 
     private BackupHeader.Origin backupOrigin() {
         return new BackupHeader.Origin(
-                config.group(), group.join().identity(), config.node(), config.application(), versions.active());
+                config.group(),
+                group.join().identity(),
+                config.node(),
+                config.application(),
+                versions.active(),
+                group.join().ancestors());
     }
 
     /** Starts delivering calls to other groups. {@code clients} is the port that {@link #start} has returned. */

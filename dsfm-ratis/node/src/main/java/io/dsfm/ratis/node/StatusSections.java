@@ -11,6 +11,7 @@ import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.tls.NodeTls;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,6 +46,9 @@ record StatusSections(
                 .setWaitReason(wait == null ? "" : wait.reason().code())
                 .setStopAnnounced(monitoring.stopNotices().isAnnounced(System.nanoTime()))
                 .setGroupIdentity(group.join().groupIdText())
+                .addAllAncestors(group.join().ancestors().stream()
+                        .map(HexFormat.of()::toHexDigits)
+                        .toList())
                 .addAllWarnings(group.join().warnings())
                 .addAllRejections(group.join().rejections())
                 .addAllWarnings(tls == null ? List.of() : tls.warnings())

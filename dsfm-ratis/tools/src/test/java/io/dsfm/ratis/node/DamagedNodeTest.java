@@ -67,6 +67,7 @@ final class DamagedNodeTest extends VersionedGroup {
 
     /** Relative to the data directory, in which {@code GROUP} stands for Ratis's directory. */
     private static final List<String> OPTIONAL_FILES = List.of(
+            "ancestors",
             "builds",
             "dsfm.lock",
             "founded",

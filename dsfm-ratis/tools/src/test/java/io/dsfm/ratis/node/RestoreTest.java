@@ -13,6 +13,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
+import io.dsfm.ratis.stored.backup.RecoverableData;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.replay.DigestPoint;
 import io.dsfm.ratis.stored.replay.ReplayRange;
@@ -22,6 +23,7 @@ import io.dsfm.ratis.stored.restore.RestoreException;
 import io.dsfm.ratis.stored.verify.DirectoryCheck;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -114,6 +116,41 @@ final class RestoreTest extends BackedUpGroup {
 
         assertThatThrownBy(() -> again.start("n1").awaitTermination())
                 .hasStackTraceContaining("the leader's log would overwrite committed entries");
+    }
+
+    @Test
+    void everyNodeAndBackupOfARestoredGroupNamesItsAncestors() throws Exception {
+        group.start();
+        submit(10, 5);
+        String original = group.status("n1").getGroupIdentity();
+        byte[] backup = backUp("n1");
+        stopAll();
+        restore(backup, "n1");
+        restore(backup, "n2");
+        again.start();
+        again.digestsAt(10);
+        again.stop("n3"); // it has joined without data
+        again.start("n3");
+        again.digestsAt(10);
+        assertThat(again.status("n3").getAncestorsList()).containsExactly(original);
+
+        String restored = again.status("n3").getGroupIdentity();
+        byte[] online;
+        try (NodeClient node =
+                NodeClient.connect(again.config("n3").self().clientAddress(), "again", TestGroup.TIMEOUT)) {
+            online = receive(node, node.backup(0, false).get(30, TimeUnit.SECONDS));
+        }
+        List.of("n1", "n2", "n3").forEach(again::stop);
+        ByteArrayOutputStream salvaged = new ByteArrayOutputStream();
+        RecoverableData.of(again.config("n3").dataDirectory()).backUp(salvaged);
+
+        for (byte[] second : List.of(online, salvaged.toByteArray())) {
+            try (TestGroup third = new TestGroup(Files.createTempDirectory(directory, "third"), "plain").named("third")) {
+                restore(second, third.config("n1"), RestorePoint.END);
+                third.start();
+                assertThat(third.status("n1").getAncestorsList()).containsExactly(restored, original);
+            }
+        }
     }
 
     @Test

@@ -15,6 +15,8 @@ import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.proto.Calls.Description;
 import io.dsfm.ratis.proto.Status;
 import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -92,7 +94,7 @@ final class SourceIdentity {
         }
     }
 
-    /** Throws unless the view is of the group whose rows are stored, or of a restored group with the same origin. */
+    /** Throws unless the view is of the group whose rows are stored, or of a restored group that may replace it. */
     void requireSuccessor(Position stored, View view) throws SinkException {
         String groupId = view.tables().groupId();
         if (!groupId.isEmpty() && groupId.equals(stored.groupId())) {
@@ -101,31 +103,56 @@ final class SourceIdentity {
         if (!stored.origin().equals(Origin.UNKNOWN) && !stored.origin().equals(view.origin())) {
             throw refusal(stored, view, "the tables hold " + stored.origin() + ", but the nodes are " + view.origin());
         }
-        if (stored.isOfAnotherGroup(groupId) && !isRestored(groupId)) {
-            throw refusal(
-                    stored,
-                    view,
-                    "the tables hold another group, and this group was not restored from a backup: groupId=" + groupId
-                            + ", stored=" + stored.groupId());
+        if (stored.isOfAnotherGroup(groupId)) {
+            requireRestoredFrom(stored, view);
         }
     }
 
-    private boolean isRestored(String groupId) {
+    /** Asks every node until one confirms it, because a node may lack the record of its group's ancestors. */
+    private void requireRestoredFrom(Position stored, View view) throws SinkException {
+        String groupId = view.tables().groupId();
+        String ids = "groupId=" + groupId + ", stored=" + stored.groupId();
         ClientOptions options = source.options().get();
+        // A shard's deployment has been compared already.
+        boolean isIdentified =
+                !stored.origin().shard().isEmpty() || options.groupId().equals(groupId);
         NodeConnector connector =
                 new NodeConnector(options.addresses(), options.group(), options.tls(), options.token());
+        Set<String> ancestors = new LinkedHashSet<>();
+        boolean isRestored = false;
         String problem = "the nodes have another group id";
         for (HostPort address : options.addresses()) {
+            Status status;
             try (NodeClient node = connector.connect(address, options.deadline())) {
-                Status status = node.glance().join();
-                if (status.getGroupIdentity().equals(groupId) && status.getTerm() > 0) {
-                    return Eras.followsLostHistory(status.getTerm());
-                }
+                status = node.glance().join();
             } catch (GroupClientException | CompletionException e) {
                 problem = String.valueOf(e.getMessage());
+                continue;
+            }
+            if (!status.getGroupIdentity().equals(groupId) || status.getTerm() == 0) {
+                continue;
+            }
+            if (!Eras.followsLostHistory(status.getTerm())) {
+                throw refusal(
+                        stored,
+                        view,
+                        "the tables hold another group, and this group was not restored from a backup: " + ids);
+            }
+            isRestored = true;
+            ancestors.addAll(status.getAncestorsList());
+            if (isIdentified || ancestors.contains(stored.groupId())) {
+                return;
             }
         }
-        throw new UnknownException("no node tells whether the group was restored: " + problem);
+        if (!isRestored) {
+            throw new UnknownException("no node tells whether the group was restored: " + problem);
+        }
+        throw new SinkException(
+                SinkException.Kind.PERMANENT,
+                "the tables hold another group, and this group has no record of being restored from it: " + ids
+                        + ", restoredFrom=" + (ancestors.isEmpty() ? "unknown" : String.join(" ", ancestors))
+                        + "; check the addresses; if this group replaces the stored one, start with --group-id "
+                        + groupId);
     }
 
     private SinkException refusal(Position stored, View view, String problem) {

@@ -11,11 +11,15 @@ import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.TableView;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.embedded.EmbeddedNode;
+import io.dsfm.ratis.embedded.NodeBuilder;
+import io.dsfm.ratis.stored.backup.RecoverableData;
 import io.dsfm.ratis.stored.restore.LostHistory;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Services;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -32,6 +36,7 @@ final class MirrorFixture implements AutoCloseable {
 
     private final List<Integer> ports = FreePorts.find(2);
     private final List<Child> exporters = new ArrayList<>();
+    private final StateMachineProvider variant = Services.variant(Shelves.class, "heap");
     private final Postgres postgres;
     private final Path directory;
     private final String schema;
@@ -52,13 +57,38 @@ final class MirrorFixture implements AutoCloseable {
     }
 
     void startNode(Path data) throws Exception {
-        node = EmbeddedNode.builder()
-                .group("shelves")
+        connectTo(node("shelves", data).start());
+    }
+
+    /** Replaces the node with one of a new group. */
+    void restore(byte[] backup, String group) throws Exception {
+        stopNode();
+        connectTo(WorkerIT.startRestored(node(group, directory.resolve(group)), variant, backup));
+    }
+
+    byte[] backUp() throws Exception {
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        RecoverableData.of(node.config().dataDirectory()).backUp(backup);
+        return backup.toByteArray();
+    }
+
+    String groupId() {
+        try (TableView view = TableView.open(client)) {
+            return view.groupId();
+        }
+    }
+
+    private NodeBuilder node(String group, Path data) {
+        return EmbeddedNode.builder()
+                .group(group)
                 .node("n1")
                 .dataDirectory(data)
                 .member("n1", "127.0.0.1:" + ports.get(0), address())
-                .variants(Services.variant(Shelves.class, "heap"))
-                .start();
+                .variants(variant);
+    }
+
+    private void connectTo(EmbeddedNode started) throws Exception {
+        node = started;
         node.awaitReady(Await.TIMEOUT);
         client =
                 GroupClient.connect(node.clientOptions().deadline(Await.TIMEOUT).build());
@@ -69,7 +99,7 @@ final class MirrorFixture implements AutoCloseable {
         node.close();
     }
 
-    /** Stops the node, and gives it the term that a restore would. */
+    /** Stops the node, and leaves it as a restore by version 1.1 would: in a new era, without ancestors. */
     void stopNodeAsRestored() throws IOException {
         stopNode();
         LostHistory.mark(node.config(), 0);

@@ -318,7 +318,33 @@ final class MirrorIT {
         assertThat(mirror.rows(TOTAL)).isEqualTo(total);
         mirror.stopNodeAsRestored();
         mirror.startNode(directory.resolve("new"));
-        mirror.awaitRows(mirror.export("--tables=counts"), TOTAL, "70");
+        String id = mirror.groupId();
+        assertThat(failure(mirror.export("--tables=counts"), 1)).contains("restoredFrom=unknown", "--group-id " + id);
+        assertThat(mirror.rows(TOTAL)).isEqualTo(total);
+        mirror.awaitRows(mirror.export("--tables=counts", "--group-id=" + id), TOTAL, "70");
+    }
+
+    @Test
+    void followsARestoredGroupOnlyIfItDescendsFromTheMirroredOne() throws Exception {
+        mirror.fill(0, 10, 1);
+        String unrelatedId = mirror.groupId();
+        byte[] unrelated = mirror.backUp();
+        mirror.stopNode();
+        mirror.startNode(directory.resolve("mirrored"));
+        mirror.fill(0, 10, 2);
+        byte[] backup = mirror.backUp();
+        try (Child exporter = mirror.export("--tables=counts")) {
+            mirror.awaitRows(exporter, TOTAL, "20");
+        }
+
+        mirror.restore(unrelated, "unrelated");
+        assertThat(failure(mirror.export("--tables=counts"), 1)).contains("restoredFrom=" + unrelatedId);
+        assertThat(mirror.rows(TOTAL)).containsExactly("20");
+
+        mirror.restore(backup, "child");
+        mirror.fill(10, 20, 3);
+        mirror.restore(mirror.backUp(), "grandchild");
+        mirror.awaitRows(mirror.export("--tables=counts"), TOTAL, "50");
     }
 
     @Test

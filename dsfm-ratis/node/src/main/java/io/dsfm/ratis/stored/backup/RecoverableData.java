@@ -14,6 +14,7 @@ import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.backup.SnapshotAndLog.Extent;
 import io.dsfm.ratis.stored.backup.format.BackupHeader.Origin;
+import io.dsfm.ratis.stored.directory.Ancestors;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.results.NewestResult;
@@ -111,7 +112,12 @@ public record RecoverableData(
     /** Writes the intact data as a backup. */
     public void backUp(OutputStream out) throws IOException, DamagedDataException {
         Origin origin = new Origin(
-                owner.group(), joinState.identity(), owner.node(), owner.application(), owner.specificationVersion());
+                owner.group(),
+                joinState.identity(),
+                owner.node(),
+                owner.application(),
+                owner.specificationVersion(),
+                Ancestors.read(directory).of(joinState.identity()));
         StoredBackup.write(
                 RaftDirectory.of(directory, owner.group()),
                 Extent.SALVAGE,

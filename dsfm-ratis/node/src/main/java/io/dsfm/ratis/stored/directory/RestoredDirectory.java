@@ -32,6 +32,8 @@ public final class RestoredDirectory implements AutoCloseable {
             "raft",
             "jars",
             RestoredCalls.FILE,
+            Ancestors.FILE,
+            Ancestors.FILE + DurableFile.TEMP_SUFFIX,
             "membership",
             "membership" + DurableFile.TEMP_SUFFIX,
             "stopped-in-order",

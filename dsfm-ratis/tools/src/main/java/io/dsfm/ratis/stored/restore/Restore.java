@@ -21,6 +21,7 @@ import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.stored.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import io.dsfm.ratis.stored.directory.Ancestors;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.RestoredDirectory;
@@ -163,6 +164,8 @@ public final class Restore {
             } catch (RuntimeException | Error e) {
                 throw RestoreException.ofWriter(replay.build(), "it throws " + e + LimitFailures.advice(e));
             }
+            Origin origin = backup.header().origin();
+            Ancestors.ofRestored(identity, origin.identity(), origin.ancestors()).write(directory);
             LostHistory.onRestored(config, replica);
             Restored restored = describe(backup, replica, identity);
             replay.requireConfirmed("--until");

@@ -12,6 +12,7 @@ import io.dsfm.ratis.node.group.membership.ReportedVoters;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.stored.directory.Ancestors;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -52,6 +53,7 @@ public record JoinProtocol(
         if (reply.getFoundersCount() > 0) {
             join.onFounders(Set.copyOf(reply.getFoundersList()));
         }
+        join.onAncestors(new Ancestors(reply.getGroupId(), reply.getAncestorsList()));
         MembershipVersion version = reply.hasMembership() ? MembershipVersion.decode(reply.getMembership()) : null;
         // A node that starts fresh needs no quorum. A founder that has lost data since does.
         boolean startsFresh = reply.getCountedRequester() && !join.isRejoining();
@@ -84,7 +86,7 @@ public record JoinProtocol(
         JoinRule.Reply reply = join.reply(
                 poll.getDirectoryId(), leads && hasNeverVoted.test(from), leads ? term : log.term(), last, leads);
         MembershipVersion version = members.version();
-        var message = encode(reply).setPollId(poll.getPollId());
+        var message = encode(reply).setPollId(poll.getPollId()).addAllAncestors(join.ancestors());
         if (poll.getAcceptsFounders() && join.founders().contains(poll.getDirectoryId())) {
             sender.send(from, Peer.Notice.newBuilder().setJoinReply(message.addAllFounders(join.founders())));
         } else if (reply.countedRequester() || version != null || members.contains(from)) {

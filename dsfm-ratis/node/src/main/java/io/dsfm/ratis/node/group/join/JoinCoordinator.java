@@ -14,6 +14,7 @@ import io.dsfm.ratis.core.base.member.JoinRule.Reply;
 import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.stored.directory.Ancestors;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.wire.RateLimitedWarning;
@@ -90,6 +91,7 @@ public final class JoinCoordinator {
     private volatile boolean isAdded;
 
     private volatile JoinState state;
+    private Ancestors ancestors;
     private volatile boolean isParticipating;
     /** What must be set aside before this node participates, or null. Until then, the state on disk may still be FULL. */
     private @Nullable Damage damage;
@@ -136,6 +138,7 @@ public final class JoinCoordinator {
         this.isAutomatic = config.bootstrap() == AUTO;
         this.recovery = recovery;
         this.state = stored;
+        this.ancestors = Ancestors.read(directory);
         this.isParticipating = stored.status() == JoinStatus.FULL;
         if (stored.admittedAt() != null) {
             recovery.onAdmitted(stored.admittedAt());
@@ -245,6 +248,25 @@ public final class JoinCoordinator {
     public String groupIdText() {
         long identity = identity();
         return identity == JoinState.NO_IDENTITY ? "" : HexFormat.of().toHexDigits(identity);
+    }
+
+    /** Returns the ids of the groups that this one was restored from, newest first. */
+    public synchronized List<Long> ancestors() {
+        return ancestors.of(state.identity());
+    }
+
+    /** Stores the ancestors in a reply. Call it before {@link #onReply}, since the polls end once the group id is known. */
+    public synchronized void onAncestors(Ancestors reported) {
+        boolean isNews =
+                reported.ids().size() > ancestors.of(reported.groupId()).size();
+        if (isNews && JoinState.isSameGroup(state.identity(), reported.groupId())) {
+            try {
+                reported.write(directory);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot write the ancestors: directory=" + directory + ", " + e, e);
+            }
+            ancestors = reported;
+        }
     }
 
     /** Answers a join poll. {@code isNewMember} means that the polling node has never voted in this group. */

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.stored.backup.format;
 
+import java.util.List;
+
 /**
  * The metadata at the start of a backup.
  *
@@ -16,11 +18,26 @@ public record BackupHeader(long id, long takenMillis, Origin origin, long snapsh
      *
      * @param identity the group id, or 0 if unknown
      * @param specificationVersion the application's specification version at the start of the backup
+     * @param ancestors the ids of the groups that this one was restored from, as far as they are known, newest first
      */
-    public record Origin(String group, long identity, String node, String application, int specificationVersion) {
+    public record Origin(
+            String group,
+            long identity,
+            String node,
+            String application,
+            int specificationVersion,
+            List<Long> ancestors) {
+
+        public Origin {
+            ancestors = List.copyOf(ancestors);
+        }
+
+        public Origin(String group, long identity, String node, String application, int specificationVersion) {
+            this(group, identity, node, application, specificationVersion, List.of());
+        }
 
         public Origin with(int version) {
-            return new Origin(group, identity, node, application, version);
+            return new Origin(group, identity, node, application, version, ancestors);
         }
     }
 

@@ -73,9 +73,18 @@ public final class BackupReader {
         }
         long id = fields.readLong();
         long takenMillis = fields.readLong();
-        Origin origin =
-                new Origin(fields.readUTF(), fields.readLong(), fields.readUTF(), fields.readUTF(), fields.readInt());
-        return new BackupHeader(id, takenMillis, origin, fields.readLong());
+        String group = fields.readUTF();
+        long groupId = fields.readLong();
+        String node = fields.readUTF();
+        String application = fields.readUTF();
+        int version = fields.readInt();
+        long snapshotBytes = fields.readLong();
+        List<Long> ancestors = new ArrayList<>();
+        while (fields.available() >= Long.BYTES) {
+            ancestors.add(fields.readLong());
+        }
+        return new BackupHeader(
+                id, takenMillis, new Origin(group, groupId, node, application, version, ancestors), snapshotBytes);
     }
 
     public BackupHeader header() {

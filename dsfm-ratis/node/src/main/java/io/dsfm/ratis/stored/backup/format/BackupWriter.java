@@ -50,6 +50,9 @@ public final class BackupWriter {
         fields.writeUTF(header.origin().application());
         fields.writeInt(header.origin().specificationVersion());
         fields.writeLong(header.snapshotBytes());
+        for (long ancestor : header.origin().ancestors()) { // last, so that versions up to 1.1 ignore them
+            fields.writeLong(ancestor);
+        }
         record(RecordKind.HEADER, content.toByteArray());
         for (Path jar : jars) {
             try (InputStream in = Files.newInputStream(jar)) {
