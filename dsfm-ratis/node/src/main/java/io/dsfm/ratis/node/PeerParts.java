@@ -100,12 +100,22 @@ final class PeerParts {
         failover = new FastFailover(node, members::voters, log, network, this::isFitToLead, executor, fatal);
         DivisionMonitor division =
                 new DivisionMonitor(config, members, membership, log, Ticker.TICK_MILLIS, callbacks.onRemoved(), fatal);
-        guard = new VoteGuard(node, members, recovery, stored.votes(), log, execution, division, failover, disk);
+        guard = new VoteGuard(
+                node,
+                members,
+                recovery,
+                stored.votes(),
+                stored.restoredTerm(),
+                log,
+                execution,
+                division,
+                failover,
+                disk);
 
         sender = new ProgressSender(node, members, network, log, execution, recovery, disk);
         boolean isAcknowledging = ReleaseRules.level(config) != ReleaseLevel.COMMITTED;
         progress = new ProgressProtocol(sender, log, execution, recovery, followers, isAcknowledging);
-        recoveryPolls = new RecoveryProtocol(sender, members, log, recovery);
+        recoveryPolls = new RecoveryProtocol(sender, members, log, recovery, stored.restoredTerm());
         // Only a leader with a lease can be sure that no other leader has promoted the node.
         joinPolls = new JoinProtocol(
                 sender,

@@ -22,12 +22,14 @@ import io.dsfm.ratis.raft.log.LogFiles;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
+import io.dsfm.ratis.stored.directory.RestoredTerm;
 import io.dsfm.ratis.stored.directory.SkipFile;
 import io.dsfm.ratis.stored.results.ResultFormat;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +51,7 @@ record StoredState(
         RecoveryState recovery,
         JoinCoordinator join,
         VoteBackupFile votes,
+        RestoredTerm restoredTerm,
         Skips skips,
         EarlierVotes earlierVotes,
         LastCalls lastCalls,
@@ -90,6 +93,7 @@ record StoredState(
                     config, directory, joinState, isJoining, recovery, network::refusal, firstRequestId);
             Optional.ofNullable(checked.log().torn()).ifPresent(recovery::onTorn);
             Optional.ofNullable(checked.damage()).ifPresent(join::onDamage);
+            RestoredTerm restoredTerm = RestoredTerm.start(raft, Instant.now().getEpochSecond());
             VoteBackupFile votes = VoteBackupFile.start(directory, raft.segments());
             Skips skips = SkipFile.read(raft.path());
             EarlierVotes earlierVotes = EarlierVotes.read(raft.path());
@@ -104,6 +108,7 @@ record StoredState(
                     recovery,
                     join,
                     votes,
+                    restoredTerm,
                     skips,
                     earlierVotes,
                     lastCalls,

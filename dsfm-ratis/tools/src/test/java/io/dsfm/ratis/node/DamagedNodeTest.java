@@ -86,6 +86,7 @@ final class DamagedNodeTest extends VersionedGroup {
             "stream/unchecked",
             "GROUP/compacted-terms",
             "GROUP/in_use.lock",
+            "GROUP/restored-term",
             "GROUP/skipped-inputs",
             "GROUP/slow-calls");
 

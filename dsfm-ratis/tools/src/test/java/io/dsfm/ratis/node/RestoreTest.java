@@ -3,6 +3,8 @@ package io.dsfm.ratis.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.RefusedException;
@@ -11,6 +13,8 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Release;
+import io.dsfm.ratis.core.base.log.Eras;
+import io.dsfm.ratis.node.group.election.VoteGuard;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.stored.backup.RecoverableData;
@@ -116,6 +120,81 @@ final class RestoreTest extends BackedUpGroup {
 
         assertThatThrownBy(() -> again.start("n1").awaitTermination())
                 .hasStackTraceContaining("the leader's log would overwrite committed entries");
+    }
+
+    @Test
+    void aNodeOfAnEarlierRestoreIsNotElected() throws Exception {
+        byte[] backup = restoreOnTwoAndSubmit();
+        stopAndAwaitALaterSecond();
+        FileTree.delete(again.config("n2").dataDirectory());
+        restore(backup, "n2");
+        restore(backup, "n3");
+
+        try (LoggedLines warnings = new LoggedLines(VoteGuard.class, Level.WARN)) {
+            again.startAllOf("n1", "n2");
+            TestGroup.eventually(
+                    "n1 has asked for a vote",
+                    () -> !warnings.lines().isEmpty() || again.status("n1").getLeaderReady());
+            assertThat(warnings.lines()).singleElement().asString().contains("candidate=n1", "earlier restore");
+        }
+        again.stop("n1");
+        again.start("n3");
+
+        again.awaitLeader();
+        try (GroupClient client = again.client(901)) {
+            Result first = client.submit(LedgerMachine.input("second restore")).get(30, TimeUnit.SECONDS);
+            assertThat(first.sequence()).isEqualTo(11);
+        }
+    }
+
+    @Test
+    void theNodeThatWasRestoredLastVotesForAGroupThatStartedWithoutIt() throws Exception {
+        group.start();
+        submit(10, 5);
+        byte[] backup = backUp("n1");
+        stopAll();
+        restore(backup, "n1");
+        restore(backup, "n2");
+        awaitSecondAfter(Instant.now().getEpochSecond() + 2);
+        restore(backup, "n3");
+        submitOnTwo();
+        List.of("n1", "n2").forEach(again::stop);
+
+        again.startAllOf("n2", "n3");
+
+        assertThat(again.awaitLeader()).isEqualTo("n2");
+    }
+
+    private byte[] restoreOnTwoAndSubmit() throws Exception {
+        group.start();
+        submit(10, 5);
+        byte[] backup = backUp("n1");
+        stopAll();
+        restore(backup, "n1");
+        restore(backup, "n2");
+        submitOnTwo();
+        return backup;
+    }
+
+    private void submitOnTwo() throws Exception {
+        again.startAllOf("n1", "n2");
+        again.awaitLeader();
+        try (GroupClient client = again.client(900)) {
+            client.submit(LedgerMachine.input("first restore")).get(30, TimeUnit.SECONDS);
+        }
+        again.digestsAt(11);
+    }
+
+    /** Each election moves the term a second ahead of the clock. */
+    private void stopAndAwaitALaterSecond() throws IOException {
+        List.of("n1", "n2").forEach(again::stop);
+        Path segments =
+                RaftDirectory.of(again.config("n1").dataDirectory(), "again").segments();
+        awaitSecondAfter(Eras.secondsOf(StoredVote.read(segments).term()));
+    }
+
+    private static void awaitSecondAfter(long epochSeconds) {
+        TestGroup.eventually("the clock moves on", () -> Instant.now().getEpochSecond() > epochSeconds);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
+import io.dsfm.ratis.stored.directory.RestoredTerm;
 import java.io.IOException;
 import java.time.Instant;
 import org.slf4j.LoggerFactory;
@@ -16,7 +17,9 @@ public final class LostHistory {
     private LostHistory() {}
 
     public static void mark(NodeConfig config, long lastLogTerm) throws IOException {
-        var segments = RaftDirectory.of(config.dataDirectory(), config.group()).segments();
+        RaftDirectory group = RaftDirectory.of(config.dataDirectory(), config.group());
+        RestoredTerm.forget(group);
+        var segments = group.segments();
         long term = StoredVote.isEmptied(segments)
                 ? lastLogTerm
                 : Math.max(lastLogTerm, StoredVote.read(segments).term());
@@ -25,6 +28,7 @@ public final class LostHistory {
 
     static void onRestored(NodeConfig config, Replica replica) throws IOException {
         mark(config, replica.lastTerm());
+        RestoredTerm.record(RaftDirectory.of(config.dataDirectory(), config.group()));
         if (!JarMachine.handlesLostHistory(replica.machine())) {
             LoggerFactory.getLogger(LostHistory.class)
                     .warn(

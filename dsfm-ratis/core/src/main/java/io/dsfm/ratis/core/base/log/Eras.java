@@ -33,4 +33,19 @@ public final class Eras {
     public static long nextTerm(long term, long epochSeconds) {
         return (of(term) + 1) * TERMS + epochSeconds;
     }
+
+    /** Raises a term within its era to the one that {@link #nextTerm} would have chosen at this time. */
+    public static long termAt(long term, long epochSeconds) {
+        return Math.max(term, of(term) * TERMS + epochSeconds);
+    }
+
+    /** Returns the time at which a term that {@linkplain #followsLostHistory follows lost history} was chosen, plus the elections since. */
+    public static long secondsOf(long term) {
+        return term % TERMS;
+    }
+
+    /** Whether a term is in an earlier era than another. */
+    public static boolean precedesEraOf(long term, long other) {
+        return of(term) < of(other);
+    }
 }

@@ -8,6 +8,7 @@ import io.dsfm.ratis.node.group.membership.MembershipVersion;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.stored.directory.RestoredTerm;
 
 /**
  * Sends and answers recovery polls ({@link io.dsfm.ratis.core.election.RecoveryPoll}). A node polls while it is recovering, to
@@ -15,7 +16,8 @@ import io.dsfm.ratis.raft.RaftStatus;
  *
  * <p>Threading: messages on any thread; {@link #tick} on the tick thread.
  */
-public record RecoveryProtocol(ProgressSender sender, Members members, RaftStatus log, RecoveryState recovery) {
+public record RecoveryProtocol(
+        ProgressSender sender, Members members, RaftStatus log, RecoveryState recovery, RestoredTerm restored) {
 
     public void tick(boolean isLeaderOverdue) {
         if (!recovery.isRecovering() && !isLeaderOverdue) {
@@ -53,7 +55,7 @@ public record RecoveryProtocol(ProgressSender sender, Members members, RaftStatu
                     from,
                     reply.getPollId(),
                     PeerCodec.decode(header.getLast()),
-                    PeerCodec.decode(header.getWatermark()));
+                    restored.isFresh(log.lastEntry()) ? Watermark.NONE : PeerCodec.decode(header.getWatermark()));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.raft.storage.StoredVote;
+import io.dsfm.ratis.stored.directory.RestoredTerm;
 import io.dsfm.ratis.support.disk.DiskWatch;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
@@ -37,6 +38,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     private final Members members;
     private final RecoveryState recovery;
     private final VoteBackupFile votes;
+    private final RestoredTerm restored;
     private final RaftStatus log;
     private final Execution execution;
     private final DivisionMonitor division;
@@ -51,6 +53,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
             Members members,
             RecoveryState recovery,
             VoteBackupFile votes,
+            RestoredTerm restored,
             RaftStatus log,
             Execution execution,
             DivisionMonitor division,
@@ -60,6 +63,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
         this.members = members;
         this.recovery = recovery;
         this.votes = votes;
+        this.restored = restored;
         this.log = log;
         this.execution = execution;
         this.division = division;
@@ -117,8 +121,16 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     @Override
     public long judge(String candidate, long appliedIndex, long lastLogTerm, long lastLogIndex) {
         recovery.learn(execution.release().released().watermark());
-        VoteRule.Verdict verdict = recovery.judge(appliedIndex, new EntryId(lastLogTerm, lastLogIndex));
+        EntryId lastLog = new EntryId(lastLogTerm, lastLogIndex);
+        VoteRule.Verdict verdict = recovery.judge(appliedIndex, lastLog);
         long watermarkIndex = recovery.watermark().index();
+        if (restored.rejects(lastLog, log.lastEntry())) {
+            String what = "rejected a candidate whose group ran before this node was restored: candidate=" + candidate
+                    + "; if its data is from an earlier restore, move that aside; otherwise start the other nodes,"
+                    + " or see 'dsfm force-recovery'";
+            warning.log(LOG, Level.WARN, what, what);
+            return watermarkIndex;
+        }
         if (verdict == VoteRule.Verdict.GRANTED) {
             return GRANTED;
         }
@@ -144,7 +156,9 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     public void onRefused(String voter, long watermarkIndex) {
         String what = "a voter rejected this node's candidacy: voter=" + voter;
         warning.log(LOG, Level.INFO, what, what + ", releasedIndex=" + watermarkIndex);
-        recovery.learn(new Watermark(0, watermarkIndex, 0));
+        if (!restored.isFresh(log.lastEntry())) {
+            recovery.learn(new Watermark(0, watermarkIndex, 0));
+        }
     }
 
     @Override
