@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.core.race.ReleasePolicy;
@@ -61,6 +62,7 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
                 stored.resultFormat(),
                 System::nanoTime);
         stream.setAsideWith(stored.raft().damagedFiles()::keepCopy);
+        stream.doubtHistoryWhile(() -> Eras.followsLostHistory(storage.log().term()));
         ResultPublisher publisher = new ResultPublisher(stream, settings(config));
         publisher.register(metrics);
         ReleaseAgent release = new ReleaseAgent(

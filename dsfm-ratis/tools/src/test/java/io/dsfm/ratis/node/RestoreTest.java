@@ -9,6 +9,9 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.ResultStream;
+import io.dsfm.ratis.client.StreamEndedException;
+import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
@@ -25,7 +28,9 @@ import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.Restore.Restored;
 import io.dsfm.ratis.stored.restore.RestoreException;
 import io.dsfm.ratis.stored.verify.DirectoryCheck;
+import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.wire.SocketTransport;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +40,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -230,6 +236,61 @@ final class RestoreTest extends BackedUpGroup {
                 assertThat(third.status("n1").getAncestorsList()).containsExactly(restored, original);
             }
         }
+    }
+
+    @Test
+    void aReaderThatResumesAtTheOldestResultMustHaveTheSameHistory() throws Exception {
+        group.start();
+        submit(10, 5);
+        byte[] backup = backUp("n1");
+        stopAll();
+
+        List<Long> first = new ArrayList<>();
+        try (TestGroup restored = restoreAndFollow(backup, "one", first)) {
+            assertThat(resumeAtOldest(restored, first).sequence()).isGreaterThan(11);
+        }
+        List<Long> second = new ArrayList<>();
+        try (TestGroup restored = restoreAndFollow(backup, "another one", second)) {
+            assertThat(second).doesNotContainAnyElementsOf(first);
+            assertThatThrownBy(() -> resumeAtOldest(restored, first))
+                    .isInstanceOf(StreamEndedException.class)
+                    .hasMessageContaining("a history that the group has lost");
+        }
+    }
+
+    /** Starts a group that retains few results, and collects the chain digests from sequence 11 on. */
+    private TestGroup restoreAndFollow(byte[] backup, String input, List<Long> digests) throws Exception {
+        TestGroup restored = new TestGroup(directory.resolve(input), "plain")
+                .named("again")
+                .with(new NodeConfig.Stream(8, 1 << 20, 0, 0, TestGroup.TIMEOUT));
+        restore(backup, restored.config("n1"), RestorePoint.END);
+        restored.start();
+        try (GroupClient client = restored.client(900);
+                ResultStream stream = ResultStream.open(streamOf(restored, 11))) {
+            for (int i = 0; i < 20; i++) {
+                client.submit(LedgerMachine.input(input)).get(30, TimeUnit.SECONDS);
+                digests.add(stream.take().chainDigest());
+            }
+        }
+        return restored;
+    }
+
+    private static StreamResult resumeAtOldest(TestGroup restored, List<Long> digests) throws InterruptedException {
+        long oldest;
+        try (ResultStream stream = ResultStream.open(streamOf(restored, StreamOptions.OLDEST))) {
+            oldest = stream.take().sequence();
+        }
+        Long previous = digests.get((int) oldest - 12);
+        try (ResultStream stream =
+                ResultStream.open(streamOf(restored, oldest), SocketTransport.INSTANCE, previous, () -> {})) {
+            return stream.take();
+        }
+    }
+
+    private static StreamOptions streamOf(TestGroup restored, long from) {
+        return StreamOptions.builder(List.of(restored.config("n1").self().clientAddress()))
+                .from(from)
+                .build();
     }
 
     @Test

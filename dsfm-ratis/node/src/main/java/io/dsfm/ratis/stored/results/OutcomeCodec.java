@@ -5,6 +5,8 @@ import io.dsfm.ratis.core.base.outcome.Response;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.core.base.replica.OutputReader;
 import io.dsfm.ratis.stream.ResultCodec;
+import io.dsfm.statemachine.Digest64;
+import java.util.Arrays;
 
 /**
  * Encodes an instance's outcome as a result record.
@@ -34,6 +36,14 @@ public final class OutcomeCodec {
                 run.numberAt(position),
                 run.chainDigestAt(position));
         return sizeBytes;
+    }
+
+    /** Whether a record proves that this chain digest preceded it. It cannot if its input scheduled or canceled a timer. */
+    public static boolean follows(byte[] record, long previousChainDigest) {
+        // The padding is the omitted timer count.
+        byte[] output = Arrays.copyOfRange(record, ResultCodec.HEADER_BYTES, record.length + Integer.BYTES);
+        long outputDigest = Digest64.append(Digest64.EMPTY, output, 0, output.length);
+        return Digest64.append(previousChainDigest, outputDigest) == ResultCodec.chainDigest(record);
     }
 
     /** Encodes an outcome, which must be a new result. */

@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -117,6 +118,8 @@ public final class StreamAgent implements Runnable {
     /** The entry of the last choice that was passed on. Confined to the release thread. */
     private long choiceIndex;
 
+    private BooleanSupplier hasLostHistory = () -> false;
+
     public StreamAgent(NodeConfig.Stream config, Path directory, ResultFormat format, LongSupplier nanoClock) {
         this.config = config;
         this.directory = directory;
@@ -132,6 +135,11 @@ public final class StreamAgent implements Runnable {
     /** Says where damaged files go. Call it before {@link #start}. */
     public void setAsideWith(SetAside keeper) {
         store.setAsideWith(keeper);
+    }
+
+    /** Says whether the group was restored or recovered by force. Call it before {@link #start}. */
+    public void doubtHistoryWhile(BooleanSupplier condition) {
+        hasLostHistory = condition;
     }
 
     public void start() {
@@ -649,6 +657,15 @@ public final class StreamAgent implements Runnable {
             reject(request, sink, missing.reason(), missing.nextRetained(), missing.detail());
             return;
         }
+        if (mayHaveOtherHistory(request, from)) {
+            reject(
+                    request,
+                    sink,
+                    MissingResult.at(from - 1, store).reason(),
+                    "the subscriber's last result is no longer retained, and may be from a history that the group has lost: sequence="
+                            + (from - 1));
+            return;
+        }
         String stalled = stall;
         if (stalled != null && from > store.last()) {
             // A confirmation would reset the client's backoff, and its list of nodes that no longer retain the results.
@@ -674,6 +691,19 @@ public final class StreamAgent implements Runnable {
         subscriptions.add(subscription);
         subscribers = subscriptions.count();
         subscription.begin(store);
+    }
+
+    /**
+     * Whether a resuming subscriber's history cannot be compared, although it may differ. Until a restore or a forced
+     * recovery, the group id names one history.
+     */
+    private boolean mayHaveOtherHistory(Subscribe request, long from) {
+        if (!request.hasPreviousChainDigest() || from <= 1 || from > store.last() || !hasLostHistory.getAsBoolean()) {
+            return false;
+        }
+        return store.chainDigest(from - 1) == null
+                && records(from, 1).stream()
+                        .noneMatch(first -> OutcomeCodec.follows(first, request.getPreviousChainDigest()));
     }
 
     private static String validate(Subscribe request, Caller subscriber) {
