@@ -31,6 +31,7 @@ import io.dsfm.ratis.stored.verify.DirectoryCheck;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.wire.SocketTransport;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -230,7 +231,8 @@ final class RestoreTest extends BackedUpGroup {
         RecoverableData.of(again.config("n3").dataDirectory()).backUp(salvaged);
 
         for (byte[] second : List.of(online, salvaged.toByteArray())) {
-            try (TestGroup third = new TestGroup(Files.createTempDirectory(directory, "third"), "plain").named("third")) {
+            try (TestGroup third =
+                    new TestGroup(Files.createTempDirectory(directory, "third"), "plain").named("third")) {
                 restore(second, third.config("n1"), RestorePoint.END);
                 third.start();
                 assertThat(third.status("n1").getAncestorsList()).containsExactly(restored, original);
@@ -427,6 +429,47 @@ final class RestoreTest extends BackedUpGroup {
         assertThat(restoreWith("other", backup, beforeCheckpoint).identity())
                 .isEqualTo(
                         restore(backup, single("plain-again"), beforeCheckpoint).identity());
+    }
+
+    @Test
+    void variantsCompareAStateOfWhichTheLogHasNoDigest() throws Exception {
+        group.start();
+        submit(10, 5);
+        byte[] backup = backUp("n1");
+        stopAll();
+        StateMachineProvider plain = providers("plain").get(0);
+        StateMachineProvider other = providers("other").get(0);
+        StateMachineProvider drifting = new DriftingLedger(10, true);
+
+        assertThatThrownBy(() -> isCheckedBy(backup, "tie", drifting, plain))
+                .isInstanceOf(RestoreException.class)
+                .hasMessageContaining("the variants compute different states");
+        assertThat(files(single("tie").dataDirectory())).isSubsetOf("dsfm.lock");
+        assertThat(isCheckedBy(backup, "majority", plain, drifting, other)).isTrue();
+        assertThat(isCheckedBy(backup, "alone", plain)).isFalse();
+    }
+
+    @Test
+    void aVariantThatContradictsTheLogHasNoSayAboutTheState() throws Exception {
+        group.start();
+        submit(List.of("one", "differ"));
+        awaitCheckpoint(2);
+        byte[] backup = backUp("n1");
+
+        assertThat(isCheckedBy(
+                        backup,
+                        "deviant",
+                        providers("plain").get(0),
+                        providers("deviant").get(0)))
+                .isFalse();
+    }
+
+    private boolean isCheckedBy(byte[] backup, String name, StateMachineProvider... variants) throws Exception {
+        Restore restore = new Restore(single(name), "test.yaml", variants[0], List.of(), RestorePoint.END)
+                .checkingWith(List.of(variants))
+                .rereading(() -> new ByteArrayInputStream(backup));
+        restore.run(new ByteArrayInputStream(backup), FILE);
+        return restore.isStateChecked();
     }
 
     private Restored restoreWith(String variant, byte[] backup, RestorePoint until) throws Exception {

@@ -91,7 +91,7 @@ public final class RestoreCommand extends DsfmCommand {
             report(config, outcome.restored());
             if (!outcome.isStateChecked()) {
                 print(
-                        "The state is unchecked, because the replay reached no recorded state digest at or after this sequence. If you have several variants, restore with another one too, and compare the digests.");
+                        "The state is unchecked, because the replay reached no recorded state digest at or after this sequence, and no second variant has confirmed it. If you have several variants, restore with another one too, and compare the digests.");
             }
             return ExitCode.OK.code();
         } catch (NoSuchFileException e) {
@@ -137,6 +137,9 @@ public final class RestoreCommand extends DsfmCommand {
         return VariantFallback.run(isRereadable ? chosen.full() : chosen.full().subList(0, 1), variants -> {
             Restore restore = new Restore(config, configFile.toString(), variants.get(0), chosen.shadows(), until)
                     .checkingWith(chosen.full());
+            if (isRereadable) {
+                restore.rereading(() -> new BufferedInputStream(source.call(), BUFFER_BYTES));
+            }
             ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
             try (InputStream backup = new BufferedInputStream(progress.of(source.call()), BUFFER_BYTES)) {
                 Restored restored = restore.run(backup, Path.of(file));

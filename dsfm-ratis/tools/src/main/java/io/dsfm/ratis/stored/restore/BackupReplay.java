@@ -112,12 +112,21 @@ final class BackupReplay implements AutoCloseable {
         return group.checkedStateSequence() >= sequence;
     }
 
+    long checkedSequence() {
+        return group.checkedStateSequence();
+    }
+
+    boolean isDisputed(long sequence) throws IOException {
+        long disputed = group.engine().haltedSequence();
+        return disputed != 0 && sequence >= disputed;
+    }
+
     /** The new group is not halted, so only an operator who names the sequence gets a disputed state. */
     void requireUndisputed(long sequence) throws IOException, RestoreException {
-        long disputed = group.engine().haltedSequence();
-        if (disputed == 0 || sequence < disputed) {
+        if (!isDisputed(sequence)) {
             return;
         }
+        long disputed = group.engine().haltedSequence();
         if (!until.hasSequence()) {
             throw new RestoreException(
                     Kind.DIFFERENCE,
@@ -177,10 +186,12 @@ final class BackupReplay implements AutoCloseable {
         }
     }
 
+    /** Advises an end that needs no further digest, as the end of a message. */
+    static String checkedPart(long checked) {
+        return checked == 0 ? "" : "; --until " + checked + " stops at the last state that is known to be the group's";
+    }
+
     private RestoreException differs(MismatchException e) {
-        long checked = group.checkedStateSequence();
-        String checkedPart =
-                checked == 0 ? "" : "; --until " + checked + " stops at the last state that is known to be the group's";
         return new RestoreException(
                 Kind.DIFFERENCE,
                 "variant " + provider.variant()
@@ -188,7 +199,7 @@ final class BackupReplay implements AutoCloseable {
                         + "; "
                         + e.suspectOr(
                                 "put the variant that computed them first in 'variants'; 'dsfm replay --compare' on a node's data finds the input")
-                        + (e.isOfState() ? checkedPart : group.confirmedPart("--until")));
+                        + (e.isOfState() ? checkedPart(checkedSequence()) : group.confirmedPart("--until")));
     }
 
     /** Counts the fallbacks that the log does not record, since another variant may have had an output for them. */

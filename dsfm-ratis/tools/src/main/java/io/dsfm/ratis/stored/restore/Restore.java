@@ -47,8 +47,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the data directory for one node of a new group from a backup. Restoring the same backup on every node gives
@@ -67,6 +69,7 @@ public final class Restore {
     private final List<StateMachineProvider> configured;
     private final RestorePoint until;
     private List<StateMachineProvider> variants = List.of();
+    private @Nullable StateComparison comparison;
     private boolean isStateChecked;
 
     /**
@@ -95,7 +98,13 @@ public final class Restore {
         return this;
     }
 
-    private record Written(Restored restored, WrittenSnapshot snapshot) {}
+    /** Lets those variants replay the backup too, if it has no digest of the restored state. */
+    public Restore rereading(Callable<InputStream> source) {
+        comparison = new StateComparison(source, until, config.arbiter().stall());
+        return this;
+    }
+
+    private record Written(Restored restored, WrittenSnapshot snapshot, long checkedSequence, boolean isDisputed) {}
 
     /**
      * Describes the restored state.
@@ -119,7 +128,7 @@ public final class Restore {
         }
     }
 
-    /** After {@link #run}: whether the state is the snapshot's, or leads to a state digest that the group has recorded. */
+    /** After {@link #run}: whether the state is the snapshot's, leads to a recorded state digest, or is that of another variant too. */
     public boolean isStateChecked() {
         return isStateChecked;
     }
@@ -132,7 +141,9 @@ public final class Restore {
             Path jars = config.network().deploy() ? config.dataDirectory() : temporary.path();
             Written written = replayAndWrite(backup, name, jars, directory.path());
             WrittenSnapshot snapshot = written.snapshot();
-            snapshot.requireRestores(readersOf(snapshot, jars), config.arbiter().stall());
+            List<StateMachineProvider> readers = readersOf(snapshot, jars);
+            snapshot.requireRestores(readers, config.arbiter().stall());
+            isStateChecked = isStateChecked || isConfirmedBy(readers, written, jars);
             directory.finish(snapshot.identity().specificationVersion());
             return written.restored();
         }
@@ -165,15 +176,34 @@ public final class Restore {
                 throw RestoreException.ofWriter(replay.build(), "it throws " + e + LimitFailures.advice(e));
             }
             Origin origin = backup.header().origin();
-            Ancestors.ofRestored(identity, origin.identity(), origin.ancestors()).write(directory);
+            Ancestors.ofRestored(identity, origin.identity(), origin.ancestors())
+                    .write(directory);
             LostHistory.onRestored(config, replica);
             Restored restored = describe(backup, replica, identity);
             replay.requireConfirmed("--until");
             replay.requireUndisputed(restored.sequence());
             replay.warnOfUnchecked(restored.sequence());
+            boolean isDisputed = replay.isDisputed(restored.sequence());
             isStateChecked = replay.checkState(restored.sequence());
-            return new Written(restored, snapshot);
+            return new Written(restored, snapshot, replay.checkedSequence(), isDisputed);
         }
+    }
+
+    /** An operator who has named a disputed sequence knows that the variants differ. */
+    private boolean isConfirmedBy(List<StateMachineProvider> readers, Written written, Path jars)
+            throws IOException, RestoreException {
+        if (comparison == null || written.isDisputed()) {
+            return false;
+        }
+        List<List<StateMachineProvider>> others = new ArrayList<>();
+        for (StateMachineProvider reader : readers) {
+            List<StateMachineProvider> given = Stream.concat(variants.stream(), configured.stream())
+                    .filter(build -> build.variant().equals(reader.variant()))
+                    .toList();
+            others.add(buildsOf(reader.variant(), given, jars));
+        }
+        return comparison.confirms(
+                written.snapshot().writer().variant(), written.restored().digest(), written.checkedSequence(), others);
     }
 
     /** Returns a build of each other variant that executes the snapshot's version. */
