@@ -54,6 +54,7 @@ record StatusSections(
                 .addAllWarnings(tls == null ? List.of() : tls.warnings())
                 .addAllWarnings(access.tokens().warnings())
                 .addAllWarnings(group.peers().rivals.warnings())
+                .addAllWarnings(group.peers().guard.warnings())
                 .addAllWarnings(featureWarnings())
                 .addAllWarnings(group.peers().heaps.warnings());
         HeapProtocol.Shortage shortage = group.peers().heapNotices.shortage();

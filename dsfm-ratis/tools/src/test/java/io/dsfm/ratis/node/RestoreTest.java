@@ -172,6 +172,47 @@ final class RestoreTest extends BackedUpGroup {
         assertThat(again.awaitLeader()).isEqualTo("n2");
     }
 
+    @Test
+    void aNodeThatWasRestoredAfterTheStartSaysWhyItDoesNotVoteAndHowToGoOn() throws Exception {
+        byte[] backup = restoreOnTwoAndSubmit();
+        stopAndAwaitALaterSecond();
+        restore(backup, "n3");
+        again.startAllOf("n1", "n3");
+
+        TestGroup.eventually("n3 has rejected n1", () -> !rejectionsOfN1().isEmpty());
+        Path file = Path.of(rejectionsOfN1().get(0).replaceAll(".* delete (\\S+) and restart this node", "$1"));
+        Files.delete(file);
+        again.stop("n3");
+        again.start("n3");
+
+        assertThat(again.awaitLeader()).isEqualTo("n1");
+        try (GroupClient client = again.client(901)) {
+            Result next = client.submit(LedgerMachine.input("next")).get(30, TimeUnit.SECONDS);
+            assertThat(next.sequence()).isEqualTo(12);
+        }
+    }
+
+    @Test
+    void aNodeThatWasRestoredAfterTheStartJoinsOnceTheOthersHaveALeader() throws Exception {
+        byte[] backup = restoreOnTwoAndSubmit();
+        stopAndAwaitALaterSecond();
+        restore(backup, "n3");
+        again.startAllOf("n1", "n3");
+        TestGroup.eventually("n3 has rejected n1", () -> !rejectionsOfN1().isEmpty());
+
+        again.start("n2");
+
+        assertThat(again.awaitLeader()).isNotEqualTo("n3");
+        again.digestsAt(11);
+        assertThat(rejectionsOfN1()).isEmpty();
+    }
+
+    private List<String> rejectionsOfN1() {
+        return again.status("n3").getWarningsList().stream()
+                .filter(warning -> warning.contains("ran before this node was restored: candidate=n1"))
+                .toList();
+    }
+
     private byte[] restoreOnTwoAndSubmit() throws Exception {
         group.start();
         submit(10, 5);

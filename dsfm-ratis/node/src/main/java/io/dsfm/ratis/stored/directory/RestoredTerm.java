@@ -7,6 +7,7 @@ import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -16,9 +17,12 @@ import org.slf4j.LoggerFactory;
  * longer log, so Raft would elect it, and its data would replace the second restore. The terms tell them apart: a restored node
  * {@linkplain #start starts} in a term that holds the time of its start, which follows the restores of all nodes.
  *
+ * <p>A node that was restored after its group had started, or by a clock that was ahead, sees the same as beside a leftover node. It
+ * follows any leader, so it waits only if the election needs its vote. The operator then deletes the file.
+ *
  * @param term 0 if the node was not restored
  */
-public record RestoredTerm(long term) {
+public record RestoredTerm(long term, Path file) {
 
     private static final String FILE = "restored-term";
 
@@ -38,7 +42,7 @@ public record RestoredTerm(long term) {
         if (term > 0 && new StoredVote(term, StoredVote.NO_VOTE).equals(StoredVote.readIfIntact(group.segments()))) {
             new StoredVote(Eras.termAt(term, epochSeconds), StoredVote.NO_VOTE).write(group.segments());
         }
-        return new RestoredTerm(term);
+        return new RestoredTerm(term, group.path().resolve(FILE));
     }
 
     private static long read(RaftDirectory group) {

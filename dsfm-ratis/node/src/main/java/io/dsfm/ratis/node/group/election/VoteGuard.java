@@ -14,8 +14,10 @@ import io.dsfm.ratis.support.disk.DiskWatch;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -46,6 +48,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     private final DiskWatch disk;
     private final LateCandidacy late;
     private final RateLimitedWarning warning = new RateLimitedWarning();
+    private volatile @Nullable String leftoverWarning;
 
     /** Creates the guard of node {@code self}. Closing it closes {@code votes}. */
     public VoteGuard(
@@ -74,6 +77,12 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
 
     public void onTick(boolean hasLeader, Duration electionTimeout) {
         late.onTick(hasLeader, electionTimeout);
+    }
+
+    /** Names the last candidate that this node has taken for a leftover of an earlier restore, until the node follows a leader. */
+    public List<String> warnings() {
+        String last = leftoverWarning;
+        return last != null && restored.isFresh(log.lastEntry()) ? List.of(last) : List.of();
     }
 
     @Override
@@ -126,8 +135,9 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
         long watermarkIndex = recovery.watermark().index();
         if (restored.rejects(lastLog, log.lastEntry())) {
             String what = "rejected a candidate whose group ran before this node was restored: candidate=" + candidate
-                    + "; if its data is from an earlier restore, move that aside; otherwise start the other nodes,"
-                    + " or see 'dsfm force-recovery'";
+                    + "; if the candidate is left over from an earlier restore, stop it; if it belongs to this restore, start"
+                    + " the other voters, or delete " + restored.file() + " and restart this node";
+            leftoverWarning = what;
             warning.log(LOG, Level.WARN, what, what);
             return watermarkIndex;
         }
