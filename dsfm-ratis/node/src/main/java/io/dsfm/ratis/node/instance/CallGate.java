@@ -183,10 +183,11 @@ final class CallGate {
             long startNanos = System.nanoTime();
             while (true) {
                 boolean isKept = isKept(call); // first, because a checkpoint also follows a skip
-                if (skipOf(call) == SkipKind.FAIL) {
+                SkipKind skip = skipOf(call); // read once, or a failure that arrives now would count as a skip
+                if (skip == SkipKind.FAIL) {
                     return;
                 }
-                if (skipOf(call) != null
+                if (skip != null
                         || isTruncated(call)
                         || isOutdated(call)
                         || instance.isEnded()
