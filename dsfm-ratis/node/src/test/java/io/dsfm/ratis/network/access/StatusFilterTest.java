@@ -17,7 +17,7 @@ final class StatusFilterTest {
 
     private static final List<String> PUBLIC = List.of("""
         Status.group Status.node Status.application Status.role Status.group_identity Status.warnings Status.ready_reason Status.wait_reason Status.rejections
-        Status.former_members Leader.node Leader.client_address Leader.trouble MemberStatus.node MemberStatus.raft_address
+        Status.ancestors Status.former_members Leader.node Leader.client_address Leader.trouble MemberStatus.node MemberStatus.raft_address
         MemberStatus.client_address MemberStatus.http_address CommandProgress.activity MetricsEntry.key
         InstanceStatus.variant InstanceStatus.state InstanceStatus.name InstanceFault.kind InstanceFault.call
         InstanceFault.method InstanceFault.cause InstanceFault.stack InstanceFault.description Status.dsfm_version\
