@@ -182,7 +182,8 @@ final class SiteLossIT {
         edit(text -> text.replaceAll("(?m)^group: .*", "group: restored"));
         Set<String> states = new HashSet<>();
         for (int node : LedgerProject.NODES) {
-            states.add(dsfm(commands.get(0).replace("restored1", "n" + node)).replaceAll("(?s).*has the state", ""));
+            String output = dsfm(commands.get(0).replace("restored1", "n" + node));
+            states.add(output.replaceAll("(?s).*has the state(.*the group id \\p{XDigit}+).*", "$1"));
         }
         assertThat(states).hasSize(1);
         startNodes();
