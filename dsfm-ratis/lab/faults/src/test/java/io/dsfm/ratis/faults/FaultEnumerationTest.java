@@ -36,7 +36,8 @@ final class FaultEnumerationTest {
             "cold/3/committed/idle/result/leader/writer/1/kill-all",
             "only-follower/3/committed/idle/timeout-now/leader/subject/1/kill-sender",
             "overrule/3/covered/idle/decision/leader/follower/1/isolate-sender",
-            "skip/3/committed/idle/decision/leader/follower/1/kill-all");
+            "skip/3/committed/idle/decision/leader/follower/1/kill-all",
+            "stuck-leader/2/committed/idle");
 
     /** The defects have too many runs to sample each, so these stand for them. */
     private static final List<String> DEFECTS = List.of(

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -292,11 +293,18 @@ enum Protocol {
             return exceedLimit(stage, attempt -> Step.ABORT);
         }
     },
-    /** A call hangs only on the leader, which transfers leadership. The call must succeed. */
+    /**
+     * A call hangs only on the leader, which transfers leadership. The call must succeed. With three voters, the former leader
+     * is rebuilt. With two, no majority can confirm a snapshot without its instance, so that instance finishes late.
+     */
     STUCK_LEADER(2, 3, TIMEOUT_NOW, VOTE) {
         @Override
         Runnable prepare(Stage stage) {
-            return finishExceptOn(stage, List.of(stage.leader), Step.RUN);
+            boolean isPair = stage.voters().size() == 2;
+            return finishExceptOn(
+                    stage,
+                    List.of(stage.leader),
+                    () -> Step.finishIf(isPair && stage.traffic.hasCheckpoint(stage.cluster.slowCall.sequence)));
         }
     },
     /** A call is aborted only on one follower. It must succeed. */
@@ -304,14 +312,14 @@ enum Protocol {
         @Override
         Runnable prepare(Stage stage) {
             stage.subject = stage.followers().get(0);
-            return finishExceptOn(stage, List.of(stage.subject), Step.ABORT);
+            return finishExceptOn(stage, List.of(stage.subject), () -> Step.ABORT);
         }
     },
     /** Only the leader can finish a call. If it is lost before its checkpoint, the others fail the call. */
     ONLY_LEADER(3, 3, ANSWER, CHECKPOINT, RESULT) {
         @Override
         Runnable prepare(Stage stage) {
-            return finishExceptOn(stage, stage.followers(), Step.ABORT);
+            return finishExceptOn(stage, stage.followers(), () -> Step.ABORT);
         }
     },
     /** Only one follower can finish a call, and takes over. */
@@ -319,7 +327,7 @@ enum Protocol {
         @Override
         Runnable prepare(Stage stage) {
             stage.subject = stage.followers().get(0);
-            return finishExceptOn(stage, List.of(stage.leader, stage.followers().get(0)), Step.ABORT);
+            return finishExceptOn(stage, List.of(stage.leader, stage.followers().get(0)), () -> Step.ABORT);
         }
     },
     /** The leader finishes a call just after it has counted itself as stuck, so its checkpoint races with its decision. */
@@ -512,10 +520,11 @@ enum Protocol {
     }
 
     /** The other voters take long enough for a poll to begin. */
-    private static Runnable finishExceptOn(Stage stage, List<String> unable, Step instead) {
+    private static Runnable finishExceptOn(Stage stage, List<String> unable, Supplier<Step> instead) {
         stage.cluster.slowCall.unable = unable;
         return exceedLimit(
-                stage, attempt -> unable.contains(attempt.node()) ? instead : Step.finishIf(attempt.limits() > 0.3));
+                stage,
+                attempt -> unable.contains(attempt.node()) ? instead.get() : Step.finishIf(attempt.limits() > 0.3));
     }
 
     /** Aborts the call once the joint configuration is sent, and delays its commit so that the decision can come first. */
