@@ -1,6 +1,8 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.statemachine.Freezable;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayOutputStream;
@@ -8,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +37,8 @@ final class GatedSnapshots {
     final List<String> releases = new CopyOnWriteArrayList<>();
     /** The nodes whose writes throw. */
     final Set<String> failing = ConcurrentHashMap.newKeySet();
+    /** The nodes whose next input waits until they are removed from this set, and then throws. */
+    final Set<String> doomed = ConcurrentHashMap.newKeySet();
     /** The nodes whose digests are wrong, although their outputs are right. */
     final Set<String> diverged = ConcurrentHashMap.newKeySet();
 
@@ -80,6 +85,17 @@ final class GatedSnapshots {
         Gated(String node) {
             super(LedgerMachine.provider("plain").create());
             this.node = node;
+        }
+
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+            if (doomed.contains(node)) {
+                while (doomed.contains(node)) {
+                    LockSupport.parkNanos(2_000_000);
+                }
+                throw new IllegalStateException("injected on " + node);
+            }
+            super.execute(context, input, outputs);
         }
 
         @Override

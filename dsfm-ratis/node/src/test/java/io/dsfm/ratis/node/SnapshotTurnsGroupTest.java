@@ -54,6 +54,7 @@ final class SnapshotTurnsGroupTest {
     @AfterEach
     void stop() {
         gate.isOpen = true;
+        gate.doomed.clear();
         client.close();
         group.close();
     }
@@ -134,6 +135,28 @@ final class SnapshotTurnsGroupTest {
 
         gate.isOpen = true;
         await(taking);
+    }
+
+    /** The snapshot may wait for results that this leader can never release. */
+    @Test
+    void aLeaderWithoutAHealthyInstanceTransfersToAPausedFollower() throws Exception {
+        start(NodeConfig.Release.COMMITTED, "n1", "n2", "n3");
+        String leader = group.awaitLeader();
+        String writer = group.othersThan(leader).get(0);
+        gate.doomed.add(leader);
+        var result = client.submit(LedgerMachine.input("throws on the leader"));
+        eventually(
+                "the follower has executed it",
+                () -> group.status(writer).getInstances(0).getSequence() > sequence);
+        take(writer);
+        var followers = group.node(leader).parts().group().peers().followers;
+        eventually("the follower is paused", () -> followers.isBusy(writer));
+        group.stop(group.othersThan(leader).get(1));
+
+        gate.doomed.clear();
+
+        await(result);
+        assertThat(group.awaitLeader()).isEqualTo(writer);
     }
 
     @Test

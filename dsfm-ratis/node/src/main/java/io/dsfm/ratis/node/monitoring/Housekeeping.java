@@ -168,7 +168,7 @@ public final class Housekeeping implements Runnable {
             String successor = successors.get(transfers++ % successors.size());
             String text = "this node has no healthy instance, transferring leadership: to=" + successor;
             warning.log(LOG, Level.WARN, "unfit", text);
-            leadership.transfer(successor).exceptionally(failure -> {
+            leadership.transferDespitePause(successor).exceptionally(failure -> {
                 String why = "leadership transfer failed, will try another node: " + failure.getMessage();
                 warning.log(LOG, Level.WARN, "transfer failed", why);
                 return null;
