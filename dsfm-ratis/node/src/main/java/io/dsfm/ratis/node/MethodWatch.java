@@ -136,7 +136,7 @@ final class MethodWatch implements Runnable {
         return warnings;
     }
 
-    /** Describes the methods that permissions name, and that a version lacks which is about to be activated. */
+    /** Before a version is activated, describes the methods that permissions name but the version lacks. */
     List<String> warnings(int version) {
         MethodSet methods = callers.reserved().isEmpty() ? MethodSet.EMPTY : installed.ofVersion(version);
         return methods.names().isEmpty() ? List.of() : check.warnings(version, methods.names());

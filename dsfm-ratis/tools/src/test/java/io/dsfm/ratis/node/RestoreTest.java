@@ -173,13 +173,9 @@ final class RestoreTest extends BackedUpGroup {
     }
 
     @Test
-    void aNodeThatWasRestoredAfterTheStartSaysWhyItDoesNotVoteAndHowToGoOn() throws Exception {
-        byte[] backup = restoreOnTwoAndSubmit();
-        stopAndAwaitALaterSecond();
-        restore(backup, "n3");
-        again.startAllOf("n1", "n3");
+    void aNodeThatWasRestoredAfterTheStartSaysWhyItDoesNotVoteAndHowToContinue() throws Exception {
+        restoreN3LateAndAwaitItsRejectionOfN1();
 
-        TestGroup.eventually("n3 has rejected n1", () -> !rejectionsOfN1().isEmpty());
         Path file = Path.of(rejectionsOfN1().get(0).replaceAll(".* delete (\\S+) and restart this node", "$1"));
         Files.delete(file);
         again.stop("n3");
@@ -194,17 +190,21 @@ final class RestoreTest extends BackedUpGroup {
 
     @Test
     void aNodeThatWasRestoredAfterTheStartJoinsOnceTheOthersHaveALeader() throws Exception {
-        byte[] backup = restoreOnTwoAndSubmit();
-        stopAndAwaitALaterSecond();
-        restore(backup, "n3");
-        again.startAllOf("n1", "n3");
-        TestGroup.eventually("n3 has rejected n1", () -> !rejectionsOfN1().isEmpty());
+        restoreN3LateAndAwaitItsRejectionOfN1();
 
         again.start("n2");
 
         assertThat(again.awaitLeader()).isNotEqualTo("n3");
         again.digestsAt(11);
         assertThat(rejectionsOfN1()).isEmpty();
+    }
+
+    private void restoreN3LateAndAwaitItsRejectionOfN1() throws Exception {
+        byte[] backup = restoreOnTwoAndSubmit();
+        stopAndAwaitALaterSecond();
+        restore(backup, "n3");
+        again.startAllOf("n1", "n3");
+        TestGroup.eventually("n3 has rejected n1", () -> !rejectionsOfN1().isEmpty());
     }
 
     private List<String> rejectionsOfN1() {

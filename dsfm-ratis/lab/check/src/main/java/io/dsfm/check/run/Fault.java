@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 public enum Fault {
     /** A silent partition of a random shape. */
     PARTITION,
-    /** The leader and its clients are cut off while it has nothing to commit. They go on reading after the failover. */
+    /** The leader and its clients are cut off while it has nothing to commit. They keep reading after the failover. */
     ISOLATED_LEADER,
     /** SIGKILL to one node, and a restart. */
     KILL,
