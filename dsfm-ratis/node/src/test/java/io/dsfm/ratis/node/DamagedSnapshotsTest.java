@@ -135,7 +135,7 @@ final class DamagedSnapshotsTest {
             submit(group);
             group.compact("n1");
             Path installed =
-                    Collections.max(snapshots(group, "n1"), Comparator.comparing(DamagedSnapshotsTest::indexOf));
+                    Collections.max(snapshots(group, "n1"), Comparator.comparingLong(DamagedSnapshotsTest::indexOf));
             Files.copy(installed, snapshots(group, "n3").get(0).resolveSibling(installed.getFileName()));
             damage(group, "n3");
 

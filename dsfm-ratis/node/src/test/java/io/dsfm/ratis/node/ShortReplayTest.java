@@ -57,7 +57,7 @@ final class ShortReplayTest {
     /** Who has restored whose state since the last restart. */
     private final Set<String> restored = ConcurrentHashMap.newKeySet();
 
-    private enum Kind {
+    enum Kind {
         SERVICE,
         FREEZABLE,
         PAUSING

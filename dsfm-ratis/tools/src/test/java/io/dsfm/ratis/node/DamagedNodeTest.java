@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(300)
 final class DamagedNodeTest extends VersionedGroup {
 
-    private enum Kind {
+    enum Kind {
         LOG,
         VOTE,
         IDENTITY,

@@ -56,7 +56,7 @@ final class DamagedWorkingFilesTest {
     private static final int NOTE_BYTES = 15_000;
     private static final int CENTS = 1_000;
 
-    private enum Kind {
+    enum Kind {
         ROWS,
         KEYS
     }

@@ -32,7 +32,7 @@ final class LongSweepTest {
     private static final long LOWEST_TICKS = 10_000;
     private static final long HIGHEST_TICKS = LOWEST_TICKS + MAKERS;
 
-    private enum Kind {
+    enum Kind {
         LIMIT,
         IOC,
         FOK,
