@@ -26,6 +26,7 @@ tests:
       - {series: 'dsfm_calls_stopped{group="g", node="n1", peer="h"}', values: '0x130'}
       - {series: 'dsfm_calls_unresolved{group="g", node="n1", peer="h"}', values: '0x130'}
       - {series: 'dsfm_snapshot_failures_total{group="g", node="n1"}', values: '0x130'}
+      - {series: 'dsfm_snapshot_unrestorable{group="g", node="n1"}', values: '0x130'}
       - {series: 'dsfm_idempotency_protected_bytes{group="g", node="n1"}', values: '70x130'}
       - {series: 'dsfm_idempotency_max_bytes{group="g", node="n1"}', values: '100x130'}
       - {series: 'dsfm_executed_index{group="g", node="n1"}', values: '0+1x130'}
@@ -63,6 +64,7 @@ tests:
       - {series: 'dsfm_calls_stopped{group="g", node="n1", peer="h"}', values: '0x5 1x60'}
       - {series: 'dsfm_calls_unresolved{group="g", node="n1", peer="h"}', values: '0x5 2x60'}
       - {series: 'dsfm_snapshot_failures_total{group="g", node="n1"}', values: '0x5 1x60'}
+      - {series: 'dsfm_snapshot_unrestorable{group="g", node="n1"}', values: '0x5 1x60'}
       - {series: 'dsfm_idempotency_protected_bytes{group="g", node="n1"}', values: '50x5 81x60'}
       - {series: 'dsfm_idempotency_max_bytes{group="g", node="n1"}', values: '100x65'}
       - {series: 'dsfm_executed_index{group="g", node="n1"}', values: '0+1x65'}
@@ -92,6 +94,7 @@ tests:
           - {labels: '{alertname="DsfmCallsStopped"}', value: 1}
           - {labels: '{alertname="DsfmCallsUnresolved"}', value: 1}
           - {labels: '{alertname="DsfmSnapshotsFail"}', value: 1}
+          - {labels: '{alertname="DsfmSnapshotsDoNotRestore"}', value: 1}
           - {labels: '{alertname="DsfmKeyTableNearlyFull"}', value: 1}
           - {labels: '{alertname="DsfmCertificateExpires"}', value: 1}
           - {labels: '{alertname="DsfmTokenKeysUnavailable"}', value: 2}

@@ -213,6 +213,15 @@ groups:
           runbook_url: docs/operating/runbooks.md#dsfmsnapshotsfail
           description: The log is not compacted until a snapshot succeeds. Run `dsfm status` for the cause.
 
+      - alert: DsfmSnapshotsDoNotRestore
+        expr: dsfm_snapshot_unrestorable > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.node }} of group {{ $labels.group }} cannot restore the snapshots
+          runbook_url: docs/operating/runbooks.md#dsfmsnapshotsdonotrestore
+          description: Do not stop the nodes. They keep their whole log until a build with fixed snapshot methods restores a snapshot.
+
       - alert: DsfmKeyTableNearlyFull
         # An idle group does not update the sizes.
         expr: max by (group) (dsfm_idempotency_protected_bytes / dsfm_idempotency_max_bytes and changes(dsfm_executed_index[5m]) > 0) > 0.8

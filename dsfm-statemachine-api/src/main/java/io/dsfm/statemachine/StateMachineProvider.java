@@ -122,6 +122,16 @@ public interface StateMachineProvider {
         return Duration.ZERO;
     }
 
+    /**
+     * Whether DSFM may create a second machine with an instance's settings while that instance runs, in the same JVM or in
+     * another process. Return true only if machines share nothing, such as a file, a port or a database, and static
+     * initializers take nothing of that kind. A node then checks its snapshots by restoring them in a short-lived process, and
+     * can refill missing results. The default is false.
+     */
+    default boolean allowsSecondMachine() {
+        return false;
+    }
+
     /** Creates an instance in the initial state, which must be the same for every variant and every call. */
     StateMachine create();
 

@@ -11,14 +11,17 @@ import io.dsfm.ratis.node.snapshot.NodeRebuild;
 import io.dsfm.ratis.node.snapshot.OldestData;
 import io.dsfm.ratis.node.snapshot.PeerSnapshots;
 import io.dsfm.ratis.node.snapshot.ResultReplay;
+import io.dsfm.ratis.node.snapshot.Retention;
+import io.dsfm.ratis.node.snapshot.SnapshotChecks;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.stored.backup.Restorability;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.util.Optional;
 
 /**
- * The background work on stored data: housekeeping, the refill of missing results, and the erasure of old data.
+ * The background work on stored data: housekeeping, snapshot checks, the refill of missing results, and the erasure of old data.
  *
  * <p>Threading: one thread starts and stops the components; {@link #run} on the tick thread.
  */
@@ -32,8 +35,11 @@ final class MaintenanceParts {
     private final NeededRebuild neededRebuild;
     private final ResultReplay resultReplay;
     private final LogRepair logRepair;
+    private final Retention retention;
+    private final SnapshotChecks checks;
 
     MaintenanceParts(
+            NodeConfig config,
             PeerNetwork network,
             StorageParts storage,
             Execution execution,
@@ -58,16 +64,24 @@ final class MaintenanceParts {
         housekeeping = new Housekeeping(
                 execution, rebuild, snapshots, group.leadership(), group.peers().snapshotPolls::executedIndex);
         resultReplay = new ResultReplay(execution, store, snapshots);
+        retention = snapshots.retention();
+        checks = new SnapshotChecks(config, execution, snapshots, storage.snapshotProblems());
         oldest = new OldestData(store, execution, requests.clock()::now);
         eraser = new Eraser(oldest, snapshots, storage.log(), requests::expireReplies);
     }
 
+    Restorability restorability() {
+        return checks;
+    }
+
     void registerMetrics(NodeMetrics metrics) {
+        metrics.ofRetention(retention);
         oldest.register(metrics, storage.disk(), storage.archives()::oldestNanos);
     }
 
-    /** Starts the eraser, if erasure is configured. */
+    /** Starts the retention and, if erasure is configured, the eraser. */
     void start(NodeConfig config) {
+        retention.start();
         Optional.ofNullable(config.snapshots().erasure()).ifPresent(eraser::start);
     }
 
@@ -76,12 +90,14 @@ final class MaintenanceParts {
         neededRebuild.tick();
         resultReplay.tick();
         logRepair.tick();
+        checks.tick();
     }
 
     void stop() throws InterruptedException {
         rebuild.stop();
         neededRebuild.stop();
         resultReplay.stop();
+        checks.stop();
         eraser.stop();
     }
 }

@@ -142,7 +142,7 @@ final class NodeParts {
                 new GroupParts.Callbacks(onRemoved, ports::onMembersChanged, this::onJarRequest, fatal);
         group = new GroupParts(stored, network, storage, executing, snapshots, lifecycle, callbacks);
         requests = new RequestParts(stored, surroundings, storage, execution, group, builds, metrics, fatal);
-        maintenance = new MaintenanceParts(network, storage, execution, snapshotParts, group, requests, fatal);
+        maintenance = new MaintenanceParts(config, network, storage, execution, snapshotParts, group, requests, fatal);
         streamWatch = new StreamWatch(
                 execution.stream(),
                 group.catchUp()::leaderSilentNanos,
@@ -305,7 +305,16 @@ final class NodeParts {
     private Gateway openPorts() throws ConfigException {
         NodeTls tls = surroundings.tls();
         StatusSections sections = new StatusSections(
-                config, tls, storage, group, versions.change(), access, monitoring, ports, requests.compatibility());
+                config,
+                tls,
+                storage,
+                snapshotParts.snapshots().retention(),
+                group,
+                versions.change(),
+                access,
+                monitoring,
+                ports,
+                requests.compatibility());
         StatusReader status =
                 new StatusReader(storage.log(), execution, digests, upgrade.shadows(), metrics, sections::describe);
         HostPort httpAddress = config.listening().httpAddress();
@@ -343,6 +352,7 @@ final class NodeParts {
                 storage.compactedTerms());
         return new BackupSender(
                 source,
+                maintenance.restorability(),
                 this::backupOrigin,
                 storage::durableCommitIndex,
                 index -> group.calls().mayYetFail(index, storage.log().leaderId() != null),

@@ -76,8 +76,6 @@ record PeerDispatcher(
             case RELEASED_STATE_POLL ->
                 completedFuture(
                         reply.setReleasedStateReport(peers.snapshotPolls.onPoll(request.getReleasedStatePoll())));
-            case TRIAL_POLL ->
-                completedFuture(reply.setTrialReport(peers.snapshotPolls.onPoll(from, request.getTrialPoll())));
             case FALLBACK_POLL ->
                 peers.fallbacks.onPoll(request.getFallbackPoll()).thenApply(reply::setFallbackReport);
             case CALL_POLL -> calls.decisions().onPoll(request.getCallPoll()).thenApply(reply::setCallReport);

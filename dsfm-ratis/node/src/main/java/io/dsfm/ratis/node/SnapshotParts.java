@@ -35,14 +35,14 @@ record SnapshotParts(SnapshotLoader loader, Snapshots snapshots, DataVersion dat
                 local,
                 execution,
                 dataVersion,
-                index -> storage.purge(index, execution.feed().pins()),
+                storage.compactable(execution.feed().pins()),
                 storage.snapshotProblems(),
                 () -> {});
         Runnable replaceDamaged = () -> {
             var unused = snapshots.take(); // it reports its own failure
         };
-        SnapshotLoader loader =
-                new SnapshotLoader(execution, storage.store(), local, onDeferred, replaceDamaged, fatal);
+        SnapshotLoader loader = new SnapshotLoader(
+                execution, storage.store(), snapshots.retention(), local, onDeferred, replaceDamaged, fatal);
         return new SnapshotParts(loader, snapshots, dataVersion);
     }
 }

@@ -6,6 +6,7 @@ import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.monitoring.Readiness;
 import io.dsfm.ratis.node.preflight.ExposureCheck;
 import io.dsfm.ratis.node.request.LogCompatibility;
+import io.dsfm.ratis.node.snapshot.Retention;
 import io.dsfm.ratis.node.upgrade.VersionChange;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
@@ -15,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ record StatusSections(
         NodeConfig config,
         @Nullable NodeTls tls,
         StorageParts storage,
+        Retention retention,
         GroupParts group,
         VersionChange versions,
         AccessParts access,
@@ -95,9 +98,24 @@ record StatusSections(
                 .setSnapshotTrouble(storage.snapshotProblems().describe())
                 .addAllSkippedInputs(group.calls().skips().status())
                 .setSkipsWithKey(true);
+        describeRestores(status);
         String missing = versions.missing();
         if (!missing.isEmpty()) {
             status.addWarnings(missing);
+        }
+    }
+
+    private void describeRestores(Status.Builder status) {
+        if (status.getSnapshotIndex() >= 0) {
+            status.setSnapshotKnownToRestore(retention.isLatestKnown());
+        }
+        retention.knownIndex().ifPresent(status::setKnownSnapshotIndex);
+        status.addAllUnrestoringVariants(
+                new TreeSet<>(storage.store().restores().outcomes().failures().keySet()));
+        if (retention.isHolding()) {
+            status.addWarnings(
+                    "snapshots do not restore, so this node keeps its whole log; do not stop it, and follow the"
+                            + " runbook for DsfmSnapshotsDoNotRestore");
         }
     }
 

@@ -4,9 +4,11 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.node.instance.feed.LogPins;
 import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.snapshot.Retention;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.ReplicationDelay;
 import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.stored.backup.ArchiveHolds;
 import io.dsfm.ratis.stored.directory.CompactedTerms;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
@@ -14,7 +16,9 @@ import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stored.snapshot.SnapshotTransfers;
 import io.dsfm.ratis.support.disk.DiskWatch;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The Raft log and the snapshot files, with the readers that keep them from being purged.
@@ -83,10 +87,21 @@ final class StorageParts {
         return snapshotProblems;
     }
 
-    /** Purges the log through {@code index}, except for what an archiver, a snapshot's receiver or a pin still needs. */
-    void purge(long index, LogPins pins) {
-        compactedTerms.record(log.reader(), index);
-        log.purge(pins.purgeableThrough(transfers.purgeableThrough(archives.purgeableThrough(index))));
+    /** Returns the log as compaction sees it. A purge leaves what an archiver, a snapshot's receiver or a pin still needs. */
+    Retention.Log compactable(LogPins pins) {
+        return new Retention.Log() {
+            @Override
+            public CompletableFuture<?> purge(long index, long retainedAfter) {
+                compactedTerms.record(log.reader(), index);
+                long purgeable = pins.purgeableThrough(transfers.purgeableThrough(archives.purgeableThrough(index)));
+                return log.purge(purgeable, retainedAfter);
+            }
+
+            @Override
+            public void putBack(RetainedFiles retained) throws IOException {
+                log.putBack(retained);
+            }
+        };
     }
 
     /** The highest index that is both committed and on this node's disk. */

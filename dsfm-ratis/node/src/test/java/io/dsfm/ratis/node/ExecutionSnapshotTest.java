@@ -328,6 +328,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         return new SnapshotLoader(
                 execution,
                 store,
+                running.retention(),
                 new LocalSnapshots(execution, store, anyVersion -> 0, LocalSnapshots.Conditions.DEFAULT),
                 () -> {},
                 () -> {},
@@ -358,7 +359,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
                 new LocalSnapshots(execution, store, anyVersion -> 0, LocalSnapshots.Conditions.DEFAULT),
                 execution,
                 new DataVersion(store, directory, 1),
-                purged -> {},
+                new NoLog(),
                 new SnapshotProblems(),
                 beforeSeal);
         var unused = ticks.scheduleWithFixedDelay(

@@ -34,6 +34,12 @@ public final class DisconnectProvider implements StateMachineProvider {
         return Venue.AUDIENCES_VERSION;
     }
 
+    /** Lets nodes check their snapshots. Remove it if a machine opens a file, a port or a database. */
+    @Override
+    public boolean allowsSecondMachine() {
+        return true;
+    }
+
     @Override
     public int outputBytes(int version) {
         return engine.outputBytes(version);

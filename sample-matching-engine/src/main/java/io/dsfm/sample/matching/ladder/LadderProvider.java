@@ -11,6 +11,12 @@ public final class LadderProvider implements MatchingProvider {
         return "ladder";
     }
 
+    /** Lets nodes check their snapshots. Remove it if a machine opens a file, a port or a database. */
+    @Override
+    public boolean allowsSecondMachine() {
+        return true;
+    }
+
     @Override
     public StateMachine create() {
         return new LadderMatchingEngine();

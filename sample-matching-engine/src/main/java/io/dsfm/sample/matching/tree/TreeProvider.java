@@ -11,6 +11,12 @@ public final class TreeProvider implements MatchingProvider {
         return "tree";
     }
 
+    /** Lets nodes check their snapshots. Remove it if a machine opens a file, a port or a database. */
+    @Override
+    public boolean allowsSecondMachine() {
+        return true;
+    }
+
     @Override
     public StateMachine create() {
         return new TreeMatchingEngine();

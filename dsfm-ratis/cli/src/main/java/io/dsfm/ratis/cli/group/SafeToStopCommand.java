@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         defaultValueProvider = GroupWait.LongDeadline.class,
         description = {
             "Waits until a node can be stopped without interrupting the group.",
-            "Succeeds once the other voters include a quorum that is ready and has caught up. The node then counts as stopped for other such commands, until it restarts or for 60 seconds. The command does not stop the node.",
+            "Succeeds once the other voters include a quorum that is ready and has caught up, unless no variant can restore the snapshots. The node then counts as stopped for other such commands, until it restarts or for 60 seconds. The command does not stop the node.",
             "Exits with 1 if stopping is still unsafe at the deadline, and immediately if the group has fewer than three voters."
         })
 public final class SafeToStopCommand extends GroupCommand {
@@ -41,6 +41,11 @@ public final class SafeToStopCommand extends GroupCommand {
     @Option(names = "--check", description = "Only check, without counting the node as stopped afterwards.")
     private boolean isCheck;
 
+    @Option(
+            names = "--ignore-snapshots",
+            description = "Succeed even if no variant can restore the snapshots, to roll out the fix.")
+    private boolean ignoresSnapshots;
+
     private final StopNotice notice = StopNotice.newBuilder()
             .setNoticeId(ThreadLocalRandom.current().nextLong())
             .build();
@@ -52,7 +57,7 @@ public final class SafeToStopCommand extends GroupCommand {
             throw usageError("name the node to stop, or give its configuration with --config FILE");
         }
         GroupWait wait = new GroupWait(group, err());
-        StopRule rule = new StopRule(node);
+        StopRule rule = new StopRule(node, ignoresSnapshots);
         rule.judge(wait.poll()); // the baseline, so that even a short deadline gets a verdict
         while (true) {
             List<NodeAnswer<Status>> answers = wait.poll();

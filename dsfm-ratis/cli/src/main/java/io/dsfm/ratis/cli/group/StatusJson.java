@@ -78,6 +78,13 @@ final class StatusJson {
         if (!status.getDsfmVersion().isEmpty()) {
             node.put("dsfmVersion", status.getDsfmVersion());
         }
+        if (status.hasSnapshotKnownToRestore()) {
+            node.put("snapshotKnownToRestore", status.getSnapshotKnownToRestore());
+        }
+        if (status.hasKnownSnapshotIndex()) {
+            node.put("knownSnapshotIndex", status.getKnownSnapshotIndex());
+        }
+        status.getUnrestoringVariantsList().forEach(node.putArray("unrestoringVariants")::add);
         if (status.hasReady()) {
             node.put("ready", status.getReady())
                     .put("readyReason", status.getReadyReason())

@@ -234,11 +234,23 @@ final class StatusTable {
             if (!status.getSnapshotTrouble().isEmpty()) {
                 lines.add(red.apply(" has a snapshot problem") + status.getSnapshotTrouble());
             }
+            if (status.hasSnapshotKnownToRestore() && !status.getSnapshotKnownToRestore()) {
+                lines.add(answer.address() + " has a snapshot that is not known to restore, and " + fallbackOf(status));
+            }
             if (status.getDenials() > 0) {
                 lines.add(answer.address() + " denied " + status.getDenials()
                         + " requests for lack of permission, the last: " + status.getLastDenial());
             }
         }
+    }
+
+    private static String fallbackOf(Status status) {
+        if (!status.hasKnownSnapshotIndex()) {
+            return "no earlier one that is";
+        }
+        return status.getKnownSnapshotIndex() < 0
+                ? "keeps the whole log"
+                : "keeps snapshot " + status.getKnownSnapshotIndex() + ", which is, and the log since then";
     }
 
     private static String coloured(String row, @Nullable Status status, Ansi ansi) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Decides from successive polls of all nodes whether one of them can be stopped without interrupting the group. That
  * is so if the other voters include a quorum of nodes that are ready, are not about to be stopped themselves, and have
  * stored and executed everything that the leader had in an earlier poll. Each of those nodes can win an election. The
- * rule needs only what nodes of every version report, because its main use is a rolling upgrade.
+ * rule needs only what nodes of every version report, because its main use is a rolling upgrade. It also refuses while
+ * the nodes report that no variant restores the snapshots.
  *
  * <p>Threading: one thread.
  */
@@ -35,11 +37,13 @@ final class StopRule {
     record Verdict(Outcome outcome, String reason) {}
 
     private final String node;
+    private final boolean ignoresSnapshots;
     private @Nullable Status baseline;
     private int baselineAge;
 
-    StopRule(String node) {
+    StopRule(String node, boolean ignoresSnapshots) {
         this.node = node;
+        this.ignoresSnapshots = ignoresSnapshots;
     }
 
     /** Judges a poll in which at least one node has answered. */
@@ -80,6 +84,12 @@ final class StopRule {
         if (MemberSteps.find(members, node).isEmpty()) {
             return new Verdict(Outcome.NOT_A_MEMBER, "the members are " + MemberSteps.names(members));
         }
+        if (!ignoresSnapshots && wouldLoseState(statuses)) {
+            return new Verdict(
+                    Outcome.NOT_YET,
+                    "no variant can restore the snapshots, so the node may not get its state back; to roll out a fix, follow"
+                            + " the runbook for DsfmSnapshotsDoNotRestore, and pass --ignore-snapshots");
+        }
         if (!voters.contains(node)) {
             return new Verdict(Outcome.SAFE, "it is not a voter");
         }
@@ -98,6 +108,19 @@ final class StopRule {
         return isComparable
                 ? count(members, statuses, before, quorum)
                 : new Verdict(Outcome.NOT_YET, "measuring replication");
+    }
+
+    /** Whether the node has a state, and every variant has failed to restore a snapshot. One node's word is enough. */
+    private boolean wouldLoseState(Map<String, Status> statuses) {
+        Status own = statuses.get(node);
+        Set<String> failing = statuses.values().stream()
+                .flatMap(status -> status.getUnrestoringVariantsList().stream())
+                .collect(Collectors.toSet());
+        return own != null
+                && StatusCommand.hasHealthyInstance(own)
+                && statuses.values().stream()
+                        .flatMap(status -> status.getInstancesList().stream())
+                        .allMatch(instance -> instance.hasCandidate() || failing.contains(instance.getVariant()));
     }
 
     private Verdict count(List<MemberStatus> members, Map<String, Status> statuses, Status before, int quorum) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The leader is n1, and the question is about n2. */
 final class StopRuleTest {
 
-    private final StopRule rule = new StopRule("n2");
+    private final StopRule rule = new StopRule("n2", false);
 
     @Test
     void isSafeOnceTheOthersHaveWhatTheLeaderHadBefore() {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the command line of a host process. */
-final class HostCommand {
+public final class HostCommand {
 
     private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(?:1\\.)?([0-9]+)");
 
@@ -41,6 +41,8 @@ final class HostCommand {
      */
     private static final int NICENESS = 5;
 
+    private static final int NICENESS_MAX = 19;
+
     private static final List<String> LOW_PRIORITY = Nice.prefix(NICENESS);
 
     private HostCommand() {}
@@ -61,6 +63,13 @@ final class HostCommand {
     static List<String> ofSearch(ProcessOptions options) throws IOException {
         List<String> command = new ArrayList<>(LOW_PRIORITY);
         command.addAll(java(options, true, SearchMain.class));
+        return command;
+    }
+
+    /** A process that nothing waits for gets only the time that others leave. */
+    public static List<String> ofLowestPriority(ProcessOptions options, Class<?> main) throws IOException {
+        List<String> command = new ArrayList<>(Nice.prefix(NICENESS_MAX));
+        command.addAll(java(options, true, main));
         return command;
     }
 

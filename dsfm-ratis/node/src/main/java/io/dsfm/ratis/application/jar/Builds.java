@@ -24,6 +24,11 @@ public final class Builds {
         return build.minSpecificationVersion() <= version && version <= build.specificationVersion();
     }
 
+    /** Whether the build is a service, whose state and snapshots DSFM's own library handles. */
+    public static boolean isService(StateMachineProvider build) {
+        return !build.callTimeLimit().isZero();
+    }
+
     private static IntStream versions(StateMachineProvider build) {
         return IntStream.rangeClosed(build.minSpecificationVersion(), build.specificationVersion());
     }

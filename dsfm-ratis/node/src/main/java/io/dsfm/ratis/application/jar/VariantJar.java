@@ -197,6 +197,11 @@ public final class VariantJar implements StateMachineProvider {
     }
 
     @Override
+    public boolean allowsSecondMachine() {
+        return contextLoader.call(provider::allowsSecondMachine);
+    }
+
+    @Override
     public byte[] schema() {
         return contextLoader.call(provider::schema);
     }

@@ -4,6 +4,7 @@ import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.replica.Replica;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,12 @@ public interface ReplicaStore {
     default Replica restore(long index, Runnable onStep) throws IOException {
         return restore(index);
     }
+
+    /** Notes that the current replica has restored this file. Any thread. */
+    default void onRestored(Path snapshot) {}
+
+    /** Notes that the current replica, and every other on this node, has failed on this intact file. Any thread. */
+    default void onRefused(Path snapshot) {}
 
     /** Returns an independent store with the same builds, which the caller disposes of; or null. Any thread. */
     default @Nullable ReplicaStore spare() {

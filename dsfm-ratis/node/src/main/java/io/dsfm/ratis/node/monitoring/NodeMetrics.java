@@ -19,6 +19,7 @@ import io.dsfm.ratis.node.instance.NodeHeaps;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.node.request.input.InputPath;
+import io.dsfm.ratis.node.snapshot.Retention;
 import io.dsfm.ratis.node.upgrade.shadow.ShadowAgent;
 import io.dsfm.ratis.node.upgrade.shadow.Shadows;
 import io.dsfm.ratis.proto.CandidateStatus;
@@ -216,6 +217,10 @@ public final class NodeMetrics extends MetricRegistry {
 
     private void addRead(String name, DiskWatch disk, Callable<@Nullable Long> reading) {
         register(name, (Gauge<@Nullable Long>) () -> disk.tryRead(reading));
+    }
+
+    public void ofRetention(Retention retention) {
+        add("snapshots.unrestorable", () -> retention.isHolding() ? 1 : 0);
     }
 
     public void ofScrubber(Scrubber scrubber) {

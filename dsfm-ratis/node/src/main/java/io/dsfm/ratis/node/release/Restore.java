@@ -154,6 +154,7 @@ public final class Restore {
         started.put(instance, instance.replaceState(attempts, tryBegin, empty, replica -> {
             if (file != null) {
                 read(file, identity, replica, instance::onTaskStep, isUnwanted);
+                instance.store().onRestored(file);
             }
             return null;
         }));
@@ -207,6 +208,12 @@ public final class Restore {
         lost.forEach((instance, failure) -> {
             if (failure instanceof RefusedSnapshotException || failure instanceof MachineCreationException) {
                 instance.life().onFailed();
+            }
+            if (file != null
+                    && restored.isEmpty()
+                    && failure instanceof RefusedSnapshotException refusal
+                    && refusal.isConclusive()) {
+                instance.store().onRefused(file);
             }
         });
         if (restored.isEmpty() && !lacksVersion) {

@@ -73,6 +73,7 @@ public final class Eraser {
             }
             new EvidenceStore(data.store()).deleteOlderThan(nowNanos - schedule.evidenceNanos());
             deleteDamagedResults();
+            snapshots.retention.eraseBefore(nowNanos - schedule.retentionNanos());
             if (snapshots.isIdle() && !snapshots.isRestoring()) {
                 renewSnapshots(nowNanos, schedule);
             }
@@ -106,7 +107,7 @@ public final class Eraser {
                 keptIndex = each.index();
             }
         }
-        if (keptIndex > compactedIndex) {
+        if (keptIndex > compactedIndex && !snapshots.retention.isHolding()) {
             snapshots.deleteBefore(keptIndex);
             compactedIndex = keptIndex;
             for (Path file : data.setAside()) {

@@ -62,7 +62,7 @@ public final class LocalSnapshots {
     private final Execution execution;
     private final SnapshotStore portable;
     private final LocalSnapshotStore store;
-    final IntToLongFunction buildOfVersion;
+    private final IntToLongFunction buildOfVersion;
     private final Conditions conditions;
     private final ReplayCost replay = new ReplayCost(System.nanoTime());
     private final RateLimitedWarning warning = new RateLimitedWarning();

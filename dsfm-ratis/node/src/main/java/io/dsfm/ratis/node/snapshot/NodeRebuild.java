@@ -256,7 +256,7 @@ public final class NodeRebuild {
                 rebuilds.onAttempt(startNanos, System.nanoTime());
             } else if (ownIndex() >= neededIndex) {
                 restoreOwn();
-            } else if (!isPointless()) {
+            } else if (!isPointless() && !tryFallBack(neededIndex)) {
                 warning.log(
                         LOG,
                         Level.WARN,
@@ -265,16 +265,44 @@ public final class NodeRebuild {
                 store.forgetRefusals();
             }
         } catch (IOException | RuntimeException e) {
-            if (e.getCause() instanceof RefusedSnapshotException refusal) {
-                snapshots.trials.onRefused(refusal);
-                hasRefusedCopy = true;
-            }
+            boolean isRefused = e.getCause() instanceof RefusedSnapshotException;
+            hasRefusedCopy |= isRefused;
             rebuilds.onAttempt(startNanos, System.nanoTime());
             if (!isPointless()) {
                 warning.log(LOG, Level.WARN, "failed", "cannot rebuild this node, will retry: " + e.getMessage());
+                if (isRefused && needsPeer) {
+                    tryFallBack(neededIndex);
+                }
             }
         }
         loader.onRebuildAttempted();
+    }
+
+    /**
+     * Tries this node's earlier states, down to the retained one, and returns whether one has restored. It is the last resort,
+     * because the replay may be long.
+     */
+    private boolean tryFallBack(long neededIndex) {
+        if (!execution.isUnloaded() || !store.isRefused(store.latestEntry()) || !loader.mayReplaceRefused()) {
+            return false;
+        }
+        snapshots.retention.putBack();
+        long triedIndex = Long.MAX_VALUE;
+        for (long index = ownIndex();
+                index != NO_STATE && index < triedIndex && Math.max(0, index) >= neededIndex;
+                index = ownIndex()) {
+            triedIndex = index;
+            try {
+                LOG.error(
+                        "falling back to an earlier state and the log, because no later snapshot restores: afterIndex={}",
+                        Math.max(0, index));
+                restoreOwn();
+                return !execution.isUnloaded();
+            } catch (IOException | RuntimeException e) {
+                LOG.warn("cannot fall back to that state: {}", e.getMessage());
+            }
+        }
+        return false;
     }
 
     /** A node whose instances have all stopped, and whose snapshots are damaged, is in the same state as one that started so. */

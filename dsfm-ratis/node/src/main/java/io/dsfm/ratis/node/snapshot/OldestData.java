@@ -7,6 +7,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.stored.directory.RestoredCalls;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -14,6 +15,7 @@ import io.dsfm.ratis.support.disk.DiskWatch;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,12 +61,17 @@ public record OldestData(SnapshotStore store, Execution execution, LongSupplier 
     }
 
     private long snapshotNanos() throws IOException {
-        List<Path> files = store.files();
+        List<Path> files = new ArrayList<>(store.files());
+        retained().snapshots().forEach(snapshot -> files.add(snapshot.file()));
         return files.isEmpty() ? NONE : SnapshotFile.timestampOf(files.get(files.size() - 1), store.identity());
     }
 
     private long logNanos() throws IOException, DamagedDataException, DamagedSegmentException {
-        return firstEntryNanos(SegmentName.in(store.directory().segments()));
+        return firstEntryNanos(retained().wholeLog());
+    }
+
+    private RetainedFiles retained() {
+        return new RetainedFiles(store.directory());
     }
 
     static long firstEntryNanos(List<SegmentName> all)

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -102,6 +104,13 @@ public final class ResultReplay {
     }
 
     private void refill(Gap whole) throws IOException {
+        if (execution.instances().stream().noneMatch(ResultReplay::allowsSpare)) {
+            String why =
+                    "a replay needs a second state machine, and the provider's allowsSecondMachine() returns false";
+            JobSteps.await(stream.giveUp(whole, why), () -> isStopped);
+            return;
+        }
+
         String problem = "";
         int fullDisks = 0;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -146,17 +155,13 @@ public final class ResultReplay {
 
     private void replay(Gap gap, long index, LogPins.Pin pin, int attempt) throws IOException {
         Instance instance = chooseVariant(attempt);
-        ReplicaStore spare =
-                snapshots.trials.canCreateSpare() ? instance.store().spare() : null;
-        if (spare == null) {
+        if (!hasRoomForSpare()) {
             throw new IOException("the node has no room for a spare state machine");
         }
-
+        ReplicaStore spare = Objects.requireNonNull(instance.store().spare());
         LOG.info("replaying the log to refill missing results: sequences={}, afterIndex={}", gap, Math.max(0, index));
         SpareReplay replay = new SpareReplay(execution, spare, gap, pin);
-        snapshots.trials.spares.incrementAndGet();
-        CompletableFuture<?> ended =
-                replay.start(index).whenComplete((done, failure) -> snapshots.trials.spares.decrementAndGet());
+        CompletableFuture<?> ended = replay.start(index);
         long hangNanos = Snapshots.HANG_STALLS * execution.release().stallNanos();
         try {
             JobSteps.await(ended, () -> isPointless() || replay.idleNanos() > hangNanos);
@@ -167,11 +172,23 @@ public final class ResultReplay {
         }
     }
 
+    /** A host process's memory is unknown. */
+    private boolean hasRoomForSpare() {
+        List<Instance> instances = execution.instances();
+        return instances.stream().allMatch(each -> each.profile().process() == null)
+                && SpareMemory.hasRoom(instances.size(), abandoned.size() + 1, store.latestBytes());
+    }
+
+    /** Any other machine may share a file or a database with the instance. */
+    private static boolean allowsSpare(Instance instance) {
+        return Builds.isService(instance.provider()) || instance.provider().allowsSecondMachine();
+    }
+
     /** The variants take turns, since one may have a bug. */
     private Instance chooseVariant(int attempt) throws IOException {
         abandoned.values().removeIf(SpareReplay::hasEnded);
         List<Instance> able = execution.instances().stream()
-                .filter(each -> each.isTrusted() && !abandoned.containsKey(each))
+                .filter(each -> each.isTrusted() && allowsSpare(each) && !abandoned.containsKey(each))
                 .toList();
         if (able.isEmpty()) {
             throw new IOException("every variant hangs in it, or is quarantined");

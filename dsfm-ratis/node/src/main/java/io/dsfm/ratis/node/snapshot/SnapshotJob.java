@@ -26,7 +26,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +52,10 @@ final class SnapshotJob {
     private final long startNanos = System.nanoTime();
 
     private final SnapshotWriters writers;
-    private final TrialRestores trials;
-    private final TrialRestores.Kind trial;
+
+    /** Whether the group has several variants. They take turns as the writer, so that one bug does not spoil all snapshots. */
+    private final boolean takesTurns;
+
     private volatile boolean isPausing;
     private volatile @Nullable Instance writer;
 
@@ -78,12 +79,10 @@ final class SnapshotJob {
             SnapshotStore store,
             JobSteps steps,
             SnapshotWriters writers,
-            TrialRestores trials,
-            TrialRestores.Kind trial,
+            boolean takesTurns,
             boolean isPausing) {
         this.writers = writers;
-        this.trials = trials;
-        this.trial = trial;
+        this.takesTurns = takesTurns;
         this.execution = execution;
         this.store = store;
         this.control = steps.control();
@@ -113,19 +112,13 @@ final class SnapshotJob {
     @Nullable
     Draft freeze() throws IOException {
         steps.requireState();
-        if (trial == TrialRestores.Kind.IN_PLACE) {
-            return null;
-        }
-        trials.requireHope(trial);
-        // Without trials, the variants take turns, even if only one of them can freeze.
-        boolean takesTurns = trial == TrialRestores.Kind.NONE && trials.hasSeveralVariants();
         List<Instance> candidates = writers.candidates();
         for (Instance instance : takesTurns ? candidates.stream().limit(1).toList() : candidates) {
             if (steps.call(instance, SnapshotJob::freezesQuickly)) {
                 steps.awaitExecuted(() -> instance);
                 Frozen frozen =
                         capture(instance, (replica, origin) -> freeze(origin, replica, JobSteps.COPY_BYTES_MAX));
-                return frozen == null ? null : tried(write(instance, frozen));
+                return frozen == null ? null : write(instance, frozen);
             }
         }
         return null;
@@ -138,8 +131,7 @@ final class SnapshotJob {
     /** Writes the state of one trusted instance, which executes nothing meanwhile unless it can freeze. */
     Draft pause() throws IOException {
         try {
-            trials.requireHope(trial);
-            return tried(writeInTurn(steps.awaitExecuted(writers::toPause)));
+            return writeInTurn(steps.awaitExecuted(writers::toPause));
         } finally {
             isPausing = false;
         }
@@ -171,33 +163,6 @@ final class SnapshotJob {
         return writer;
     }
 
-    /** Whether this job can be in the instance's code only to try another variant's file on a spare machine. */
-    boolean isReadBeside(Instance instance) {
-        Instance author = writer;
-        return trial == TrialRestores.Kind.BESIDE && author != null && SnapshotWriters.differ(instance, author);
-    }
-
-    /** The trial follows the confirmation, because an instance must keep a state that may be disputed. */
-    private Draft tried(Draft draft) throws IOException {
-        isPausing = trial == TrialRestores.Kind.IN_PLACE;
-        Instance author = Objects.requireNonNull(writer);
-        if (trial == TrialRestores.Kind.NONE && !trials.hasSeveralVariants()) {
-            return draft;
-        }
-        try {
-            steps.awaitCommitted(draft.file().stored().index(), draft.sequence(), draft.position(), draft.standing());
-            trials.tryOwn(trial, draft.file(), author, steps);
-            awaitCommitted(draft); // again, since the instance may have to replay
-            if (trial != TrialRestores.Kind.BESIDE && trials.hasSeveralVariants()) {
-                writers.demote(author); // so that the retained snapshots have different writers
-            }
-            return draft;
-        } catch (IOException | RuntimeException | Error e) {
-            store.discard(draft.file());
-            throw e;
-        }
-    }
-
     private static int copyBytesInTurn() {
         Runtime jvm = Runtime.getRuntime();
         return copyBytesInTurn(jvm.maxMemory(), jvm.totalMemory() - jvm.freeMemory());
@@ -216,7 +181,7 @@ final class SnapshotJob {
         if (frozen == null) {
             return capture(instance, (replica, origin) -> write(origin, replica::writeSnapshot, "paused instance"));
         }
-        isPausing = trial == TrialRestores.Kind.IN_PLACE;
+        isPausing = false;
         return write(instance, frozen);
     }
 
@@ -303,24 +268,10 @@ final class SnapshotJob {
             if (difference != null) {
                 throw rejected(source, difference);
             }
-            tryFetched(file, source);
             return draft;
         } catch (IOException | RuntimeException | Error e) {
             store.discard(file);
             throw e;
-        }
-    }
-
-    /** The source has tried the file as far as its own variants can. A trial in place would pause the leader. */
-    private void tryFetched(SnapshotStore.Temporary file, SnapshotSource source) throws IOException {
-        try {
-            if (trial == TrialRestores.Kind.BESIDE) {
-                trials.tryFetched(file.file(), steps);
-            }
-        } catch (IOException e) {
-            throw e instanceof ObsoleteException || isCancelled()
-                    ? e
-                    : rejected(source, String.valueOf(e.getMessage()));
         }
     }
 

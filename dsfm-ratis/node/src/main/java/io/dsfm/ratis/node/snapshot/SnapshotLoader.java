@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis needs only the snapshot's last entry, which is in the file's name. The content is verified and loaded in the
  * background, while the node already stores entries and votes. If the content is damaged, the instances restore an
  * older snapshot and replay the log from there. Ratis need not know, because those entries are committed. The same holds for an intact
- * snapshot that does not restore. If no older state connects to the log, {@link NodeRebuild} fetches another. For a refused
+ * snapshot that does not restore. If no older state connects to the log, {@link NodeRebuild} fetches another, or uses what {@link Retention} has kept. For a refused
  * snapshot, the start fails after a moment. For damage, the node runs without a state while any member may have a good copy.
  *
  * <p>If there is a usable {@linkplain LocalSnapshots local snapshot}, the instances start from that instead, and the
@@ -60,6 +60,7 @@ public final class SnapshotLoader {
 
     private final Execution execution;
     private final SnapshotStore store;
+    private final Retention retention;
     private final LocalSnapshots local;
     private final Runnable onDeferred;
     private final Runnable replaceDamaged;
@@ -94,12 +95,14 @@ public final class SnapshotLoader {
     public SnapshotLoader(
             Execution execution,
             SnapshotStore store,
+            Retention retention,
             LocalSnapshots local,
             Runnable onDeferred,
             Runnable replaceDamaged,
             Fatal fatal) {
         this.execution = execution;
         this.store = store;
+        this.retention = retention;
         this.local = local;
         this.onDeferred = onDeferred;
         this.replaceDamaged = replaceDamaged;
@@ -233,6 +236,10 @@ public final class SnapshotLoader {
         }
         store.refuse(refused);
         SnapshotName older = store.newestThrough(refused.index());
+        if (older == null && !hasOtherMembers) { // another member's snapshot would spare a long replay
+            retention.putBack();
+            older = store.newestThrough(refused.index());
+        }
         if (!execution.feed().continuesFrom(older == null ? 0 : older.index())) {
             throw failure;
         }
@@ -241,7 +248,12 @@ public final class SnapshotLoader {
     }
 
     private boolean isReplaceable(Throwable failure) {
-        return failure.getCause() instanceof RefusedSnapshotException && !isBuildIncompatible.getAsBoolean();
+        return failure.getCause() instanceof RefusedSnapshotException && mayReplaceRefused();
+    }
+
+    /** Whether another state may help a build that has refused one. */
+    boolean mayReplaceRefused() {
+        return !isBuildIncompatible.getAsBoolean();
     }
 
     /** Ends a start that has been waiting for another member's snapshot. */

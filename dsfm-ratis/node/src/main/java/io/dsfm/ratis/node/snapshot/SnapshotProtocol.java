@@ -12,7 +12,9 @@ import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.stored.snapshot.RestoreRecord;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -28,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps snapshots from delaying results. The leader polls the members and grants turns as {@link SnapshotTurns}
- * decides, and fetches its own snapshot. A follower pauses in its turn, or on its own if no leader schedules it.
+ * decides, and fetches its own snapshot. A follower pauses in its turn, or on its own if no leader schedules it. The polls and
+ * their replies also spread what the nodes know about failed and successful restores.
  *
  * <p>Threading: {@link #tick} on the tick thread; the rest on any thread. Nothing blocks.
  */
@@ -49,9 +52,6 @@ public final class SnapshotProtocol implements AutoCloseable {
     private final SnapshotServer server;
     private final SnapshotSupply supply;
     private final SnapshotServer releasedStateServer;
-    private final PeerTrials peerTrials;
-    private final SnapshotServer draftServer;
-    private final TrialSupply trialSupply;
     private final Queue<Runnable> updates = new ConcurrentLinkedQueue<>();
     private volatile Map<String, Long> executedIndices = Map.of();
 
@@ -78,10 +78,6 @@ public final class SnapshotProtocol implements AutoCloseable {
         this.supply = new SnapshotSupply(execution, snapshots);
         this.server = new SnapshotServer(snapshots::fileOf);
         this.releasedStateServer = new SnapshotServer(snapshots.releasedStates::fileOf);
-        this.peerTrials = new PeerTrials(network, log, snapshots.store);
-        this.draftServer = new SnapshotServer(peerTrials::fileOf);
-        this.trialSupply = new TrialSupply(network, execution, snapshots.store, snapshots.trials);
-        snapshots.trials.consult(peerTrials);
     }
 
     /**
@@ -94,8 +90,7 @@ public final class SnapshotProtocol implements AutoCloseable {
         for (Runnable update = updates.poll(); update != null; update = updates.poll()) {
             update.run();
         }
-        peerTrials.onVoters(voters);
-        snapshots.trials.onMembers(others);
+        snapshots.variants.onMembers(others);
         snapshots.tick();
         SnapshotTurns schedule;
         List<SnapshotTurns.Poll> polls;
@@ -171,7 +166,7 @@ public final class SnapshotProtocol implements AutoCloseable {
         var request = Peer.SnapshotPoll.newBuilder()
                 .setTerm(term)
                 .setGrantIndex(poll.grantIndex())
-                .setTrials(snapshots.trials.describe());
+                .setFacts(facts());
         CompletableFuture<?> unused = PeerRequests.ask(
                         network, node, Peer.Request.newBuilder().setSnapshotPoll(request))
                 .thenApply(reply -> reportOf(node, reply))
@@ -188,7 +183,8 @@ public final class SnapshotProtocol implements AutoCloseable {
 
     private SnapshotTurns.Report reportOf(String node, Peer.Reply reply) {
         Peer.SnapshotReport report = reply.getSnapshotReport();
-        snapshots.trials.onMember(node, report.getTrials());
+        snapshots.variants.onMember(node, report.getFacts().getVariantsList());
+        learn(report.getFacts());
         Phase phase = report.getPhase() == Peer.SnapshotReport.Phase.UNRECOGNIZED
                 ? Phase.UNABLE
                 : Phase.valueOf(report.getPhase().name());
@@ -200,6 +196,32 @@ public final class SnapshotProtocol implements AutoCloseable {
                 PeerCodec.decode(report.getNewest()),
                 report.getFailures(),
                 isDiverged);
+    }
+
+    private Peer.SnapshotFacts facts() {
+        RestoreRecord.Outcomes outcomes = snapshots.store.restores().outcomes();
+        var facts = Peer.SnapshotFacts.newBuilder()
+                .addAllVariants(snapshots.variants.toReport())
+                .setSuccess(encode(outcomes.success()));
+        outcomes.failures().forEach((variant, attempt) -> facts.putFailures(variant, encode(attempt)));
+        return facts.build();
+    }
+
+    private void learn(Peer.SnapshotFacts facts) {
+        Map<String, RestoreRecord.Attempt> failures = new HashMap<>();
+        facts.getFailuresMap().forEach((variant, attempt) -> failures.put(variant, decode(attempt)));
+        snapshots.store.restores().learn(new RestoreRecord.Outcomes(decode(facts.getSuccess()), failures));
+    }
+
+    private static Peer.RestoreAttempt encode(RestoreRecord.Attempt attempt) {
+        return Peer.RestoreAttempt.newBuilder()
+                .setIndex(attempt.index())
+                .setMillis(attempt.millis())
+                .build();
+    }
+
+    private static RestoreRecord.Attempt decode(Peer.RestoreAttempt attempt) {
+        return new RestoreRecord.Attempt(attempt.getIndex(), attempt.getMillis());
     }
 
     /** On the leader, returns the last index that a member has reported as executed, or 0. */
@@ -221,9 +243,6 @@ public final class SnapshotProtocol implements AutoCloseable {
             return CompletableFuture.completedFuture(
                     Peer.SnapshotChunk.newBuilder().setError(refusal).build());
         }
-        if (request.getDraft()) {
-            return draftServer.read(request);
-        }
         return (request.getReleasedState() ? releasedStateServer : server).read(request);
     }
 
@@ -231,7 +250,7 @@ public final class SnapshotProtocol implements AutoCloseable {
         updates.add(() -> {
             if (turns != null) {
                 turns.onSupplyRequested(from);
-                if (snapshots.trials.hasRefusedUntried(from)) {
+                if (snapshots.retention.isHolding() && !snapshots.variants.areSeveral()) {
                     turns.onCopyRefused();
                 }
             }
@@ -243,12 +262,9 @@ public final class SnapshotProtocol implements AutoCloseable {
         return snapshots.releasedStates.onPoll(poll);
     }
 
-    public Peer.TrialReport onPoll(String from, Peer.TrialPoll poll) {
-        return trialSupply.onPoll(from, poll);
-    }
-
     public synchronized Peer.SnapshotReport onPoll(Peer.SnapshotPoll poll) {
-        snapshots.trials.onLeader(poll.getTrials());
+        snapshots.variants.onLeader(poll.getFacts().getVariantsList());
+        learn(poll.getFacts());
         if (poll.getTerm() >= log.term()) {
             scheduledNanos = System.nanoTime();
             if (poll.getGrantIndex() != SnapshotTurns.NONE && !log.isLeader()) {
@@ -261,7 +277,7 @@ public final class SnapshotProtocol implements AutoCloseable {
                 .setExecutedIndex(execution.executed().index())
                 .setNewest(PeerCodec.encode(snapshots.newestUnrefused()))
                 .setFailures(snapshots.failures())
-                .setTrials(snapshots.trials.describe());
+                .setFacts(facts());
         StateDigests.Sample state = execution.stream().stateDigests().newest();
         return report.setStateSequence(state.sequence())
                 .setStateDigest(state.digest())
@@ -311,7 +327,5 @@ public final class SnapshotProtocol implements AutoCloseable {
     public void close() {
         server.close();
         releasedStateServer.close();
-        draftServer.close();
-        trialSupply.close();
     }
 }

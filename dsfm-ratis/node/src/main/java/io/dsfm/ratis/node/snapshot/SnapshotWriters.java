@@ -3,10 +3,8 @@ package io.dsfm.ratis.node.snapshot;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,16 +23,8 @@ final class SnapshotWriters {
     /** By instance: the thread of an abandoned job that may still run its code. */
     private final @Nullable Thread[] hung;
 
-    private record Reading(Instance reader, Instance writer) {}
-
-    /** The thread in which the reader's variant may still be restoring the writer's snapshot on a spare machine. */
-    private final Map<Reading, Thread> hungReading = new HashMap<>();
-
     /** The instances that have failed to write the snapshot that is needed now. */
     private final Set<Instance> failed = new HashSet<>();
-
-    /** The instances that cannot restore their own snapshot. Their refusal of another's proves nothing. */
-    private final Set<Instance> selfRefused = new HashSet<>();
 
     private long demotions;
 
@@ -57,23 +47,6 @@ final class SnapshotWriters {
                 || all.contains(slowest)
                         && demotedAt[slowest.ordinal()] == demotedAt[all.get(0).ordinal()];
         return isBest ? slowest : all.get(0);
-    }
-
-    /**
-     * Returns the instances that may try a writer's snapshot: those of other variants or, if there are none, all.
-     *
-     * @param isSpareInUse whether an earlier trial is still running, and may be the call that hangs
-     */
-    synchronized List<Instance> readersOf(@Nullable Instance writer, boolean isSpareInUse) {
-        List<Instance> others = healthy().stream()
-                .filter(each -> (writer == null || differ(each, writer)) && !selfRefused.contains(each))
-                .sorted(Comparator.comparing((Instance each) -> isHungReading(each)))
-                .toList();
-        List<Instance> readers = others.isEmpty() ? healthy() : others;
-        // Another node's file is tried on a spare machine, which does not need the instance whose write hangs.
-        return readers.isEmpty() && writer == null && !isSpareInUse
-                ? execution.instances().stream().filter(Instance::isTrusted).toList()
-                : readers;
     }
 
     static boolean differ(Instance one, Instance other) {
@@ -102,30 +75,9 @@ final class SnapshotWriters {
         demote(instance);
     }
 
-    /** The fault may be the writer's, so the reader may still write, and refuses only that writer's snapshots. */
-    synchronized void onHungReading(Instance reader, Instance writer, Thread job) {
-        hungReading.put(new Reading(reader, writer), job);
-    }
-
-    synchronized boolean isHungReading(Instance reader, Instance writer) {
-        Thread thread = hungReading.get(new Reading(reader, writer));
-        return thread != null && thread.isAlive();
-    }
-
-    boolean isHungReading(Instance reader) {
-        return execution.instances().stream().anyMatch(writer -> isHungReading(reader, writer));
-    }
-
     synchronized void onFailed(Instance writer) {
         failed.add(writer);
         demote(writer);
-    }
-
-    /** Gives the writers that this instance may have refused another attempt. */
-    synchronized void onSelfRefused(Instance instance) {
-        if (selfRefused.add(instance)) {
-            failed.clear();
-        }
     }
 
     /** Prefers the other instances from now on. */

@@ -15,7 +15,6 @@ import io.dsfm.ratis.stored.snapshot.WriteControl;
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
-import java.io.File;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,9 +55,6 @@ public final class Snapshots {
 
     static final int HANG_STALLS = 3;
 
-    /** The most free space, besides room for snapshots, that is worth giving up missing results for. */
-    private static final long RESERVE_BYTES_MAX = 1L << 30;
-
     /** A snapshot fails once this many attempts in a row were written in vain. */
     private static final int UNCONFIRMED_MAX = 4;
 
@@ -67,13 +63,13 @@ public final class Snapshots {
     private final SnapshotSchedule schedule;
     private final Execution execution;
     private final DataVersion version;
-    private final LongConsumer purge;
     private final SnapshotProblems problems;
     private final Runnable beforeSeal;
     private final SnapshotWriters writers;
     private final AtomicInteger unconfirmed = new AtomicInteger();
     final SnapshotStore store;
-    final TrialRestores trials;
+    final GroupVariants variants;
+    final Retention retention;
     final ReleasedStates releasedStates;
     private final RateLimitedWarning warning = new RateLimitedWarning();
     /** Held while the data directory is changed, so that it does not change after {@link #close}. */
@@ -122,7 +118,7 @@ public final class Snapshots {
      * Creates the component.
      *
      * @param policy when to take snapshots and how many to keep
-     * @param purge called with the last index that the log no longer needs
+     * @param log is compacted behind the snapshots
      * @param beforeSeal runs before the final fsync of each file, so that a test can hold a job there
      */
     public Snapshots(
@@ -131,7 +127,7 @@ public final class Snapshots {
             LocalSnapshots local,
             Execution execution,
             DataVersion version,
-            LongConsumer purge,
+            Retention.Log log,
             SnapshotProblems problems,
             Runnable beforeSeal) {
         this.policy = policy;
@@ -140,12 +136,12 @@ public final class Snapshots {
         this.schedule = new SnapshotSchedule(policy);
         this.execution = execution;
         this.version = version;
-        this.purge = purge;
         this.problems = problems;
         this.beforeSeal = beforeSeal;
         this.releasedStates = new ReleasedStates(execution, store);
         this.writers = new SnapshotWriters(execution);
-        this.trials = new TrialRestores(execution, store, writers, local.buildOfVersion);
+        this.variants = new GroupVariants(execution);
+        this.retention = new Retention(policy, store, execution, variants, log, directoryLock);
         this.hangNanos = HANG_STALLS * execution.release().stallNanos();
     }
 
@@ -158,6 +154,19 @@ public final class Snapshots {
     /** Lets this node use another member's snapshot if its own variants cannot write one. */
     public void borrowFrom(PeerSnapshots members) {
         peers = members;
+    }
+
+    public Retention retention() {
+        return retention;
+    }
+
+    /** Has another variant, on any node, write a snapshot in place of one that does not restore here. */
+    void replaceUnrestorable(SnapshotName snapshot) throws IOException {
+        if (variants.own().size() == 1) {
+            execution.instances().forEach(writers::onFailed);
+            writeFailure = new IOException("the last snapshot does not restore");
+        }
+        store.refuse(snapshot); // then NodeRebuild asks for the next one
     }
 
     boolean isBorrowing() {
@@ -237,7 +246,7 @@ public final class Snapshots {
     /** The job's thread cleans up after itself if the call ever returns. */
     private void abandonIfHung() {
         List<Instance> hung = job == null ? List.of() : job.steps().hungIn(hangNanos);
-        if (job == null || hung.isEmpty() || !trials.hasSeveralVariants()) {
+        if (job == null || hung.isEmpty() || !variants.areSeveral()) {
             return;
         }
         LOG.warn(
@@ -245,12 +254,7 @@ public final class Snapshots {
                 hung,
                 TimeUnit.NANOSECONDS.toMillis(hangNanos));
         for (Instance instance : hung) {
-            if (job.isReadBeside(instance)) {
-                writers.onHungReading(
-                        instance, Objects.requireNonNull(job.writer()), Objects.requireNonNull(jobThread));
-            } else {
-                writers.onHung(instance, Objects.requireNonNull(jobThread));
-            }
+            writers.onHung(instance, Objects.requireNonNull(jobThread));
         }
         hangNanos *= 2;
         job.cancel();
@@ -420,8 +424,7 @@ public final class Snapshots {
                 store,
                 new JobSteps(execution, states, control, neededIndex),
                 writers,
-                trials,
-                trials.next(states != null),
+                variants.areSeveral(),
                 isPausing);
         startThread(() -> run(started, drafting));
         job = started;
@@ -437,7 +440,7 @@ public final class Snapshots {
         WriteControl control = isOptional ? WriteControl.inBackground() : new WriteControl(true);
         JobSteps steps = new JobSteps(execution, states, control, leastNeeded());
         startThread(() -> runLocal(steps, isOptional));
-        job = new SnapshotJob(execution, store, steps, writers, trials, TrialRestores.Kind.NONE, false);
+        job = new SnapshotJob(execution, store, steps, writers, false, false);
         isJobLocal = true;
         isJobOptional = isOptional;
         if (!isOptional) {
@@ -477,6 +480,10 @@ public final class Snapshots {
                 return;
             }
             Taken taken = publish(running, draft);
+            Instance writer = running.writer();
+            if (writer != null && variants.areSeveral()) {
+                writers.demote(writer); // so that the snapshots have different writers
+            }
             problems.onSucceeded(SnapshotProblems.OWN);
             local.onPortable(false);
             onSettled();
@@ -513,7 +520,7 @@ public final class Snapshots {
         if (writer == null
                 || isOfStorage
                 || failure instanceof JobSteps.NothingToTakeException
-                || !trials.hasSeveralVariants()) {
+                || !variants.areSeveral()) {
             return false;
         }
         writers.onFailed(writer);
@@ -581,7 +588,9 @@ public final class Snapshots {
             beforeSeal.run();
             var sealed = running.seal(draft);
             synchronized (directoryLock) {
-                SnapshotName stored = adopt(draft.file(), sealed);
+                // A snapshot that is known to restore is better than an untried one of the same entry.
+                boolean keepsKnown = retention.wouldReplaceKnown(draft.file());
+                SnapshotName stored = keepsKnown ? draft.file().stored() : adopt(draft.file(), sealed);
                 taken = new Taken(stored, draft.sequence(), Files.size(stored.file()), false);
             }
         } finally {
@@ -613,6 +622,11 @@ public final class Snapshots {
 
     void compact() {
         try {
+            retention.update();
+            if (retention.isHolding()) {
+                retention.thinOut();
+                return;
+            }
             synchronized (directoryLock) {
                 if (!isClosed) {
                     store.deleteUnusable();
@@ -635,11 +649,7 @@ public final class Snapshots {
 
     /** Whether the log and the snapshots must stay, so that a replay can refill the stored results. */
     private boolean isLogHeldForResults() {
-        File disk = store.directory().path().toFile();
-        long growthBytes = Math.min(disk.getTotalSpace() / 4, policy.everyBytes()); // until the next check
-        long neededBytes =
-                Math.min(disk.getTotalSpace() / 10, RESERVE_BYTES_MAX) + growthBytes + 2 * store.latestBytes();
-        return execution.stream().needsLog() && disk.getUsableSpace() > neededBytes;
+        return execution.stream().needsLog() && retention.hasRoom();
     }
 
     /** Rereads the snapshots, has the damaged ones replaced, and returns their number. */
@@ -651,17 +661,17 @@ public final class Snapshots {
     void deleteSuspect(long index) throws IOException {
         synchronized (directoryLock) {
             if (!isClosed) {
+                retention.deleteAll();
                 store.deleteBefore(index);
             }
         }
     }
 
-    /** Deletes the snapshots before the one at {@code index}, and the log that this one covers. */
+    /** Removes the snapshots before the one at {@code index}, and the log that this one covers. {@link Retention} may keep some. */
     public void deleteBefore(long index) throws IOException {
         synchronized (directoryLock) {
             if (!isClosed) {
-                store.deleteBefore(index);
-                purge.accept(index);
+                retention.compactBefore(index);
             }
         }
     }
@@ -671,6 +681,7 @@ public final class Snapshots {
         List<Need> failed;
         synchronized (directoryLock) {
             isClosed = true;
+            retention.close();
         }
         local.close();
         synchronized (this) {

@@ -26,6 +26,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.Transferable.Takeover;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -285,8 +286,19 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
                     newest.file(),
                     snapshots.identity(),
                     (writtenBy, in) -> replica.restoreSnapshot(writtenBy, filter.apply(in)));
+            onRestored(newest.file());
         }
         return replica;
+    }
+
+    @Override
+    public void onRestored(Path snapshot) {
+        snapshots.onRestored(snapshot, running().provider().variant());
+    }
+
+    @Override
+    public void onRefused(Path snapshot) {
+        snapshots.onRefused(snapshot, running().provider().variant());
     }
 
     @Override

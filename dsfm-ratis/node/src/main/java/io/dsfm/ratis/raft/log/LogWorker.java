@@ -3,6 +3,8 @@ package io.dsfm.ratis.raft.log;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.segment.SegmentFile;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -52,6 +55,7 @@ final class LogWorker {
     private final Path directory;
     private final SyncedEntryFile synced;
     private final DamagedFiles damaged;
+    private final RetainedFiles retained;
     private final SegmentWriter writer;
     private final LogMetrics metrics;
     private final Thread thread;
@@ -88,6 +92,7 @@ final class LogWorker {
             FlushIndex flushIndex,
             LogMetrics metrics) {
         this.division = division;
+        this.retained = new RetainedFiles(new RaftDirectory(Objects.requireNonNull(directory.getParent())));
         this.directory = directory;
         this.synced = files.synced();
         this.damaged = files.damaged();
@@ -174,16 +179,32 @@ final class LogWorker {
 
     /** All nodes purge at about the same index, so a quorum would stall if their workers had to free the space. */
     @SuppressWarnings("try")
-    CompletableFuture<Void> purge(List<SegmentPath> files) {
+    /** Deletes the files, except that those with entries after {@code retainedAfter} become {@link RetainedFiles}. */
+    CompletableFuture<Void> purge(List<SegmentPath> files, long retainedAfter) {
         return change(() -> {
             try (var timed = metrics.purgeTime.time();
                     var held = DeferredDeletion.of(
                             files.stream().map(SegmentPath::path).toList())) {
                 for (SegmentPath file : files) {
-                    remove(file);
+                    if (file.endIndex() <= retainedAfter || !tryRetain(file)) {
+                        remove(file);
+                    }
                 }
             }
         });
+    }
+
+    private boolean tryRetain(SegmentPath file) {
+        if (file.isDamaged()) {
+            return false;
+        }
+        try {
+            retained.add(file.path());
+            return true;
+        } catch (IOException e) { // a full disk needs the purge
+            LOG.warn("cannot retain a log segment, deleting it: file={}, {}", file.path(), e.toString());
+            return false;
+        }
     }
 
     private void remove(SegmentPath file) throws IOException {

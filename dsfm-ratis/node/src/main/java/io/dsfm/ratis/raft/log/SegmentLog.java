@@ -4,14 +4,18 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.DiskCalls;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -119,8 +123,8 @@ public final class SegmentLog implements RaftLog {
         publishSizes();
     }
 
-    private void load(SegmentName name, Consumer<LogEntryProto> configurations) throws IOException {
-        Segment segment = new Segment(name);
+    private static void index(SegmentName name, Segment segment, Consumer<LogEntryProto> configurations)
+            throws IOException {
         try (SegmentFile file = new SegmentFile(name)) {
             file.read(entry -> {
                 segment.add(entry.term(), entry.kind(), entry.recordBytes(), null);
@@ -132,6 +136,11 @@ public final class SegmentLog implements RaftLog {
         } catch (DamagedDataException | DamagedSegmentException e) {
             throw new IOException("cannot read a log segment: file=" + name.path(), e);
         }
+    }
+
+    private void load(SegmentName name, Consumer<LogEntryProto> configurations) throws IOException {
+        Segment segment = new Segment(name);
+        index(name, segment, configurations);
         if (segment.isEmpty()) {
             segment.file.delete();
             return;
@@ -287,7 +296,12 @@ public final class SegmentLog implements RaftLog {
 
     /** Deletes the closed segments that end at or before {@code index}. */
     @Override
-    public synchronized CompletableFuture<Long> purge(long index) {
+    public CompletableFuture<Long> purge(long index) {
+        return purge(index, RetainedFiles.NONE);
+    }
+
+    /** Like {@link #purge(long)}, but the segments with entries after {@code retainedAfter} become {@link RetainedFiles}. */
+    public synchronized CompletableFuture<Long> purge(long index, long retainedAfter) {
         adoptLatestSnapshot();
         List<SegmentPath> purged =
                 segments.purge(openSegment == null ? index : Math.min(index, openSegment.firstIndex - 1));
@@ -295,7 +309,41 @@ public final class SegmentLog implements RaftLog {
             return CompletableFuture.completedFuture(index);
         }
         onRemoved();
-        return worker.purge(purged).thenApply(done -> index);
+        return worker.purge(purged, retainedAfter).thenApply(done -> index);
+    }
+
+    /**
+     * Moves retained segments back to the start of the log, as far as they are intact and continue it. The newest moves first, so
+     * a crash leaves no gap. It blocks while it reads them.
+     */
+    public void putBack(RetainedFiles retained) throws IOException {
+        // An earlier purge may still be moving files. A worker that has failed never answers.
+        worker.purge(List.of(), RetainedFiles.NONE)
+                .orTimeout(1, TimeUnit.MINUTES)
+                .join();
+        List<SegmentName> names = retained.segments();
+        for (int i = names.size() - 1; i >= 0 && precedesLog(names.get(i)); i--) {
+            SegmentName name = names.get(i);
+            Path target = directory.resolve(name.path().getFileName());
+            Segment segment = new Segment(new SegmentName(target, name.firstIndex(), name.endIndex()));
+            index(name, segment, configuration -> {});
+            if (segment.lastIndex() != name.endIndex()) {
+                throw new IOException("a retained log segment is incomplete: file=" + name.path());
+            }
+            prepend(name, segment);
+        }
+    }
+
+    private synchronized boolean precedesLog(SegmentName name) {
+        return isOpen && name.endIndex() + 1 == (segments.isEmpty() ? getNextIndex() : segments.firstIndex());
+    }
+
+    private synchronized void prepend(SegmentName name, Segment segment) throws IOException {
+        if (precedesLog(name)) {
+            Files.move(name.path(), segment.file.path(), StandardCopyOption.ATOMIC_MOVE);
+            segments.addFirst(segment);
+            publishSizes();
+        }
     }
 
     /** Keeps a log that is longer than the snapshot, even if the two conflict. */

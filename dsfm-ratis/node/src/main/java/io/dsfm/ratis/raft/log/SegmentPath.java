@@ -35,6 +35,10 @@ final class SegmentPath {
         this.name = name;
     }
 
+    long endIndex() {
+        return name.endIndex();
+    }
+
     Path path() {
         return name.path();
     }

@@ -84,6 +84,12 @@ final class Segments {
         publishFirstIndex();
     }
 
+    /** Adds a closed segment that ends directly before the others. */
+    void addFirst(Segment segment) {
+        all.add(0, segment);
+        publishFirstIndex();
+    }
+
     /** Adds an entry to the last segment. */
     void append(LogEntryProto entry, int recordBytes) {
         last().add(entry.getTerm(), entry.getLogEntryBodyCase(), recordBytes, entry);

@@ -56,9 +56,14 @@ public final class OpenSegments implements Closeable {
      * @throws java.nio.file.NoSuchFileException if the node renamed or deleted a segment concurrently
      */
     public static OpenSegments after(Path directory, long coveredIndex, boolean isStopped) throws IOException {
+        return after(SegmentName.in(directory), coveredIndex, isStopped);
+    }
+
+    /** Like {@link #after(Path, long, boolean)}, among these segments, which are in index order. */
+    public static OpenSegments after(List<SegmentName> all, long coveredIndex, boolean isStopped) throws IOException {
         List<SegmentName> chosen = new ArrayList<>();
         long next = coveredIndex + 1;
-        for (SegmentName segment : SegmentName.in(directory)) {
+        for (SegmentName segment : all) {
             if (segment.endIndex() < coveredIndex) {
                 continue;
             }

@@ -17,6 +17,7 @@ import io.dsfm.ratis.raft.rpc.PeerRpcType;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.rpc.ReadQuorum;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.support.disk.DiskCalls;
 import io.dsfm.ratis.support.metrics.Exposition;
 import java.io.IOException;
@@ -194,6 +195,16 @@ public final class RatisReplica implements Raft {
         // After a restart from a local snapshot, the instances are ahead of Ratis, which still reads every entry.
         long purgeable = Math.min(index, appliedIndex());
         division.getRaftLog().purge(purgeable);
+    }
+
+    /** Like {@link #purge(long)}, but the segments with entries after {@code retainedAfter} become {@link RetainedFiles}. */
+    public CompletableFuture<?> purge(long index, long retainedAfter) {
+        return ((SegmentLog) division.getRaftLog()).purge(Math.min(index, appliedIndex()), retainedAfter);
+    }
+
+    /** Returns the retained segments to the log. It blocks while it reads them. */
+    public void putBack(RetainedFiles retained) throws IOException {
+        ((SegmentLog) division.getRaftLog()).putBack(retained);
     }
 
     /** The replica's calls to the disk. It must have started. */

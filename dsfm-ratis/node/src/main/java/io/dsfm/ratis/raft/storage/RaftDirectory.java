@@ -52,6 +52,11 @@ public record RaftDirectory(Path path) {
         return path.resolve("local");
     }
 
+    /** The directory of the {@link RetainedFiles}, which Ratis does not know of. It exists only once there have been some. */
+    public Path retained() {
+        return path.resolve("retained");
+    }
+
     /** The directory for incomplete snapshots. */
     public Path temporary() {
         return path.resolve("tmp");

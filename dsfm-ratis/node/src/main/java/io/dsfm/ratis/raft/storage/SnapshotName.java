@@ -1,8 +1,10 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +24,19 @@ public record SnapshotName(Path file, long term, long index) {
 
     public Path checksumFile() {
         return MD5FileUtil.getDigestFileForFile(file.toFile()).toPath();
+    }
+
+    /** Deletes the file and its checksum. The space is freed later, so that the disk does not free it together with the purged log. */
+    public void delete() throws IOException {
+        try (DeferredDeletion held = DeferredDeletion.ofSnapshot(file)) {
+            Files.deleteIfExists(file);
+        }
+        Files.deleteIfExists(checksumFile());
+    }
+
+    /** Returns the name that this snapshot has in another directory. */
+    public SnapshotName movedTo(Path directory) {
+        return new SnapshotName(directory.resolve(file.getFileName()), term, index);
     }
 
     /** Lists the snapshots in a directory from file names alone, newest first. */

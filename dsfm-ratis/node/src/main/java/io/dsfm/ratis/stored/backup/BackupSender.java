@@ -40,6 +40,7 @@ public final class BackupSender implements AutoCloseable {
     private static final long CHECK_NANOS = 5_000_000;
 
     private final ArchiveSource source;
+    private final Restorability restorability;
     private final Supplier<Origin> origin;
     private final LongSupplier settledIndex;
     private final LongPredicate mayYetFail;
@@ -65,6 +66,7 @@ public final class BackupSender implements AutoCloseable {
      */
     public BackupSender(
             ArchiveSource source,
+            Restorability restorability,
             Supplier<Origin> origin,
             LongSupplier settledIndex,
             LongPredicate mayYetFail,
@@ -72,6 +74,7 @@ public final class BackupSender implements AutoCloseable {
             Duration timeout) {
         this.isDisputed = isDisputed;
         this.source = source;
+        this.restorability = restorability;
         this.origin = origin;
         this.settledIndex = settledIndex;
         this.mayYetFail = mayYetFail;
@@ -139,12 +142,14 @@ public final class BackupSender implements AutoCloseable {
             return;
         }
 
+        restorability.awaitCheck();
         long throughIndex = awaitSettled(request.getThroughIndex());
         awaitDecided(throughIndex);
         StoredBackup.write(
                 source.group(),
                 SnapshotAndLog.Extent.of(request),
                 source.isRefused(),
+                restorability,
                 request.getWithJars(),
                 origin.get(),
                 throughIndex,

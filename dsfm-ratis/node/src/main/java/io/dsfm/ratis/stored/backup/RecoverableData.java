@@ -122,6 +122,7 @@ public record RecoverableData(
                 RaftDirectory.of(directory, owner.group()),
                 Extent.SALVAGE,
                 snapshot -> false,
+                Restorability.UNKNOWN,
                 true,
                 origin,
                 last.index(),

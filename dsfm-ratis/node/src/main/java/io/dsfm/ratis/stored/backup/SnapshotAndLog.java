@@ -7,7 +7,9 @@ import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.segment.SegmentFile.EntryReader;
+import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.directory.BuildsFile;
 import io.dsfm.ratis.stored.directory.DataIdentity;
@@ -25,6 +27,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +97,32 @@ final class SnapshotAndLog implements Closeable {
         }
     }
 
+    /**
+     * Opens the state at an index and the log after it, even if compaction has moved them to the {@link RetainedFiles}.
+     *
+     * @return null if they are incomplete, damaged or revoked
+     */
+    static @Nullable SnapshotAndLog openRetained(RaftDirectory group, long index)
+            throws IOException, DamagedDataException {
+        RetainedFiles retained = new RetainedFiles(group);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                SnapshotName snapshot = Stream.concat(group.allSnapshots().stream(), retained.snapshots().stream())
+                        .filter(each -> each.index() == index)
+                        .findFirst()
+                        .orElse(null);
+                boolean isUsable = snapshot == null
+                        ? index == RetainedFiles.INITIAL_STATE
+                        : SnapshotFile.isIntact(snapshot.file());
+                return isUsable ? open(group, retained.wholeLog(), snapshot, Extent.FROM_OLDEST) : null;
+            } catch (NoSuchFileException e) {
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     private static SnapshotAndLog openOnce(RaftDirectory group, Extent extent, Predicate<EntryId> isRefused)
             throws IOException, DamagedDataException {
         // List the snapshots first, so that the log reaches back to at least one of them despite a purge.
@@ -145,8 +174,14 @@ final class SnapshotAndLog implements Closeable {
      */
     private static @Nullable SnapshotAndLog open(RaftDirectory group, @Nullable SnapshotName snapshot, Extent extent)
             throws IOException, DamagedDataException {
-        OpenSegments log = OpenSegments.after(
-                group.segments(), snapshot == null ? -1 : snapshot.index(), extent == Extent.SALVAGE);
+        return open(group, SegmentName.in(group.segments()), snapshot, extent);
+    }
+
+    private static @Nullable SnapshotAndLog open(
+            RaftDirectory group, List<SegmentName> segments, @Nullable SnapshotName snapshot, Extent extent)
+            throws IOException, DamagedDataException {
+        OpenSegments log =
+                OpenSegments.after(segments, snapshot == null ? -1 : snapshot.index(), extent == Extent.SALVAGE);
         boolean isUsable =
                 (extent == Extent.SALVAGE || log.missing().isEmpty()) && (snapshot != null || !log.isEmpty());
         SnapshotAndLog opened = null;
@@ -172,6 +207,10 @@ final class SnapshotAndLog implements Closeable {
     @Nullable
     InputStream snapshotFile() {
         return snapshotFile == null ? null : Channels.newInputStream(snapshotFile);
+    }
+
+    boolean isKnown(Restorability restorability) {
+        return snapshot != null && restorability.isKnown(snapshot);
     }
 
     long snapshotBytes() throws IOException {

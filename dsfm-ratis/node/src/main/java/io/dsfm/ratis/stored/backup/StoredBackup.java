@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -48,15 +49,20 @@ public final class StoredBackup {
             RaftDirectory group,
             Extent extent,
             Predicate<EntryId> isRefused,
+            Restorability restorability,
             boolean withJars,
             Origin origin,
             long throughIndex,
             OutputStream out)
             throws IOException, DamagedDataException {
-        try (SnapshotAndLog stored = SnapshotAndLog.open(group, extent, isRefused)) {
+        OptionalLong fallbackIndex = restorability.fallbackIndex();
+        SnapshotAndLog known =
+                fallbackIndex.isEmpty() ? null : SnapshotAndLog.openRetained(group, fallbackIndex.getAsLong());
+        try (SnapshotAndLog stored = known != null ? known : SnapshotAndLog.open(group, extent, isRefused)) {
             List<StoredJar> jars = StoredJar.in(group.storage().resolve(".."));
             boolean areIncluded = withJars || jars.stream().anyMatch(StoredJar::isDeployed);
-            Label label = new Label(new SecureRandom().nextLong(), System.currentTimeMillis());
+            Label label =
+                    new Label(new SecureRandom().nextLong(), System.currentTimeMillis(), stored.isKnown(restorability));
             BackupWriter writer = begin(stored, label, areIncluded ? jars : List.of(), origin, throughIndex, out);
             if (stored.covered().index() < throughIndex) {
                 writeLog(stored, SkipFile.read(group.path()), throughIndex, writer);
@@ -82,14 +88,20 @@ public final class StoredBackup {
             OutputStream out)
             throws IOException, DamagedDataException {
         try (SnapshotAndLog stored = SnapshotAndLog.open(group, extent, isRefused)) {
-            begin(stored, new Label(digests.at(stored.covered().index()), 0), List.of(), origin, commitIndex, out)
+            begin(
+                            stored,
+                            new Label(digests.at(stored.covered().index()), 0, false),
+                            List.of(),
+                            origin,
+                            commitIndex,
+                            out)
                     .end();
         } catch (DamagedSegmentException e) {
             throw new IOException(e);
         }
     }
 
-    private record Label(long id, long takenMillis) {}
+    private record Label(long id, long takenMillis, boolean isKnownToRestore) {}
 
     private static BackupWriter begin(
             SnapshotAndLog stored,
@@ -103,7 +115,7 @@ public final class StoredBackup {
         long bytes = snapshot == null ? BackupHeader.NO_SNAPSHOT : stored.snapshotBytes();
         int version = stored.firstVersion(throughIndex);
         Origin first = version == Versions.ANY ? origin : origin.with(version);
-        var header = new BackupHeader(label.id, label.takenMillis, first, bytes);
+        var header = new BackupHeader(label.id, label.takenMillis, first, bytes, label.isKnownToRestore);
         BackupWriter writer =
                 new BackupWriter(out, header, jars.stream().map(StoredJar::file).toList());
         if (snapshot != null) {

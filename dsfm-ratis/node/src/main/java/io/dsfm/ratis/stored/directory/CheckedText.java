@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /** A small text file whose last line is a checksum. */
-final class CheckedText {
+public final class CheckedText {
 
     private static final String CHECKSUM = "checksum=";
 
@@ -22,7 +22,7 @@ final class CheckedText {
      *
      * @param remedy what to do if the file is damaged
      */
-    static String read(Path file, String remedy) throws IOException, DamagedDataException {
+    public static String read(Path file, String remedy) throws IOException, DamagedDataException {
         String text;
         try {
             text = new String(DamagedFiles.readOrEmpty(file), ISO_8859_1);
@@ -36,7 +36,7 @@ final class CheckedText {
         return lines;
     }
 
-    static void write(Path directory, String name, String lines) throws IOException {
+    public static void write(Path directory, String name, String lines) throws IOException {
         DurableFile.write(directory, name, withChecksum(lines).getBytes(ISO_8859_1));
     }
 

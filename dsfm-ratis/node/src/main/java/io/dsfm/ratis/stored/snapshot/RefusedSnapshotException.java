@@ -1,7 +1,12 @@
 package io.dsfm.ratis.stored.snapshot;
 
+import io.dsfm.ratis.core.base.key.KeyStorageException;
 import io.dsfm.ratis.core.base.machine.RestoreFailure;
+import io.dsfm.ratis.support.disk.DiskFault;
+import java.io.IOError;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
 
 /** A snapshot matches its checksum, but a build cannot load it. Another copy of the file would not help. */
 public final class RefusedSnapshotException extends IOException {
@@ -17,6 +22,18 @@ public final class RefusedSnapshotException extends IOException {
                 "the snapshot is intact, but this build of version " + version + " cannot load it: "
                         + RestoreFailure.describe(cause) + ". " + adviceFor(cause),
                 cause);
+    }
+
+    /** Whether the snapshot code is at fault, as opposed to a lack of memory, an I/O error or a missing library. */
+    public boolean isConclusive() {
+        boolean isOfHost = DiskFault.causes(this)
+                .anyMatch(cause -> cause instanceof VirtualMachineError
+                        || cause instanceof LinkageError
+                        || cause instanceof IOError
+                        || cause instanceof KeyStorageException
+                        || cause instanceof InterruptedIOException
+                        || cause instanceof ClosedByInterruptException);
+        return !isOfHost && !DiskFault.isEnvironmental(this) && !DiskFault.isDeviceError(this);
     }
 
     private static String adviceFor(Throwable cause) {

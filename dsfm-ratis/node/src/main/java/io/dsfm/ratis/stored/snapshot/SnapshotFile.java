@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotFile {
 
     private static final long MAGIC = 0x4453464d_534e4150L;
-    private static final int TRAILER_BYTES = 16;
+    static final int TRAILER_BYTES = 16;
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int VERIFIED_BYTES = 256 << 10;
 

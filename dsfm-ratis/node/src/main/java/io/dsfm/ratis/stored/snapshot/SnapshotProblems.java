@@ -24,6 +24,11 @@ public final class SnapshotProblems {
         reasons.put(which, String.valueOf(reason));
     }
 
+    /** Counts a snapshot that a variant has failed to restore in a check. */
+    public synchronized void onCheckFailed() {
+        failures++;
+    }
+
     /** Clears an operation's failure after it succeeded. */
     public synchronized void onSucceeded(String which) {
         reasons.remove(which);

@@ -55,6 +55,7 @@ public final class SnapshotStore {
 
     private final SnapshotFile.Identity identity;
     private final RaftDirectory directory;
+    private final RestoreRecord restores;
     private volatile @Nullable SnapshotHandle latest;
     /** The damaged snapshots that are still in place. The latest one stays until another is published, since the log continues from it. */
     private final Set<SnapshotName> knownDamaged = ConcurrentHashMap.newKeySet();
@@ -85,6 +86,7 @@ public final class SnapshotStore {
     public SnapshotStore(RaftDirectory directory, SnapshotFile.Identity identity) {
         this.directory = directory;
         this.identity = identity;
+        this.restores = new RestoreRecord(directory.path());
     }
 
     /** Creates the directories, and cleans up after a crash. */
@@ -93,6 +95,7 @@ public final class SnapshotStore {
         Files.createDirectories(directory.temporary());
         InterruptedInstallation.undo(directory.snapshots());
         deleteLeftovers(directory);
+        restores.load();
     }
 
     /** Deletes the partial snapshots and working files of an earlier run, which may be what has filled the disk. */
@@ -459,6 +462,27 @@ public final class SnapshotStore {
         }
     }
 
+    public RestoreRecord restores() {
+        return restores;
+    }
+
+    /** Records that a variant has restored a file, which need not be one of this store's yet. */
+    public void onRestored(Path file, String variant) {
+        SnapshotMark mark = SnapshotMark.of(file, identity);
+        if (mark != null) {
+            restores.onRestored(mark, variant);
+        }
+    }
+
+    /** Records that a variant has failed on an intact file. The record is saved at once, because the node may be about to exit. */
+    public void onRefused(Path file, String variant) {
+        SnapshotMark mark = SnapshotMark.of(file, identity);
+        if (mark != null) {
+            restores.onRefused(mark, variant);
+            restores.save();
+        }
+    }
+
     /** Gives the refused snapshots another chance, because the failure may have been the instance's. */
     public void forgetRefusals() {
         refused.clear();
@@ -496,13 +520,9 @@ public final class SnapshotStore {
         }
     }
 
-    private void delete(Predicate<SnapshotName> isObsolete) throws IOException {
+    public void delete(Predicate<SnapshotName> isObsolete) throws IOException {
         for (SnapshotName old : list().stream().filter(isObsolete).toList()) {
-            // Deferred, so that the disk does not free the snapshot and the purged log at the same moment.
-            try (DeferredDeletion held = DeferredDeletion.ofSnapshot(old.file())) {
-                Files.deleteIfExists(old.file());
-            }
-            Files.deleteIfExists(old.checksumFile());
+            old.delete();
         }
     }
 

@@ -254,11 +254,15 @@ public enum NodeMetric {
     SNAPSHOT_FAILURES(
             "snapshots.failures",
             "dsfm_snapshot_failures_total",
-            "Snapshots that could not be taken, sent or received."),
+            "Snapshots that could not be taken, sent or received, or that failed their check."),
     SNAPSHOT_FAILING(
             "snapshots.failing",
             "dsfm_snapshot_failing",
             "1 from a failed portable snapshot until the node takes one or restarts."),
+    SNAPSHOT_UNRESTORABLE(
+            "snapshots.unrestorable",
+            "dsfm_snapshot_unrestorable",
+            "1 from when all of the node's variants have failed to restore an intact snapshot until a restore succeeds."),
     DAMAGED_FILES(
             "disk.damagedFiles",
             "dsfm_damaged_files_total",

@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.node.NoLog;
 import io.dsfm.ratis.node.snapshot.DataVersion;
 import io.dsfm.ratis.node.snapshot.LocalSnapshots;
 import io.dsfm.ratis.node.snapshot.Snapshots;
@@ -45,7 +46,7 @@ final class DeploymentTest extends JarFixture {
                         running.execution, keeper.snapshots, anyVersion -> 0, LocalSnapshots.Conditions.DEFAULT),
                 running.execution,
                 version,
-                index -> {},
+                new NoLog(),
                 new SnapshotProblems(),
                 () -> {});
         deployment = new Deployment(config, keeper, snapshots, () -> isCaughtUp, () -> isReturning);

@@ -24,6 +24,8 @@ public final class BackupCheck {
     private static final String REMEDY =
             "use another backup; 'dsfm restore --until' restores the intact part before the damage";
 
+    private static final String UNTRIED = "the snapshot is not known to restore: the node had not tried it";
+
     private BackupCheck() {}
 
     /** Reads the whole stream, which the caller closes. {@code file} is for messages. */
@@ -42,6 +44,7 @@ public final class BackupCheck {
                 String extent = SnapshotsCheck.extent(StoredBackup.snapshotHeader(backup));
                 backup.snapshot().transferTo(OutputStream.nullOutputStream());
                 parts.add("snapshot: " + extent);
+                parts.add(header.isKnownToRestore() ? "the snapshot is known to restore" : UNTRIED);
             }
             parts.add("log: " + log(backup));
             return new Findings(subject, parts, List.of());

@@ -8,10 +8,15 @@ import java.util.List;
  * @param id a random id of this backup. In an archive, the digest of the entry that its content starts from, or 0
  * @param takenMillis wall-clock time on the source machine, in milliseconds since the epoch
  * @param snapshotBytes the size of the snapshot file, or {@link #NO_SNAPSHOT} if the backup has the whole log
+ * @param isKnownToRestore whether the node knew that the snapshot restores
  */
-public record BackupHeader(long id, long takenMillis, Origin origin, long snapshotBytes) {
+public record BackupHeader(long id, long takenMillis, Origin origin, long snapshotBytes, boolean isKnownToRestore) {
 
     public static final long NO_SNAPSHOT = -1;
+
+    public BackupHeader(long id, long takenMillis, Origin origin, long snapshotBytes) {
+        this(id, takenMillis, origin, snapshotBytes, false);
+    }
 
     /**
      * The source of a backup.

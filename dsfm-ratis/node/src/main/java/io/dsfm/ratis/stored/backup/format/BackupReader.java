@@ -83,8 +83,9 @@ public final class BackupReader {
         while (fields.available() >= Long.BYTES) {
             ancestors.add(fields.readLong());
         }
-        return new BackupHeader(
-                id, takenMillis, new Origin(group, groupId, node, application, version, ancestors), snapshotBytes);
+        boolean isKnownToRestore = fields.available() > 0 && fields.readBoolean();
+        Origin origin = new Origin(group, groupId, node, application, version, ancestors);
+        return new BackupHeader(id, takenMillis, origin, snapshotBytes, isKnownToRestore);
     }
 
     public BackupHeader header() {

@@ -53,6 +53,9 @@ public final class BackupWriter {
         for (long ancestor : header.origin().ancestors()) { // last, so that versions up to 1.1 ignore them
             fields.writeLong(ancestor);
         }
+        if (header.isKnownToRestore()) { // too short for an ancestor, so version 1.2 ignores it too
+            fields.writeBoolean(true);
+        }
         record(RecordKind.HEADER, content.toByteArray());
         for (Path jar : jars) {
             try (InputStream in = Files.newInputStream(jar)) {

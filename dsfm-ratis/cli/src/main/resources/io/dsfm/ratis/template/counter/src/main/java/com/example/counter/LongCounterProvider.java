@@ -22,6 +22,12 @@ public final class LongCounterProvider implements StateMachineProvider {
         return 1;
     }
 
+    /** Lets nodes check their snapshots. Remove it if a machine opens a file, a port or a database. */
+    @Override
+    public boolean allowsSecondMachine() {
+        return true;
+    }
+
     @Override
     public StateMachine create() {
         return new LongCounter();
