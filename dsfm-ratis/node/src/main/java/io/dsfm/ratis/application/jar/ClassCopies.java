@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.jar;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.dsfm.ratis.application.jar.jvm.Registries;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The copies of one build's classes. The first instance runs the original, which also serves the provider. A copy is added only if
- * all are in use, so static initializers run once for each instance that runs at the same time.
+ * all are in use, so static initializers run once for each instance that runs at the same time. The exception is a variant
+ * that has {@link Leftovers}.
  *
  * <p>Threading: thread-safe. No application code runs under its lock.
  */
@@ -19,9 +21,11 @@ final class ClassCopies {
     private final ClassCopy original;
     private final List<ClassCopy> all = new ArrayList<>();
     private final Map<String, ClassCopy> byVariant = new HashMap<>();
+    private final Map<String, Leftovers> leftovers = new ConcurrentHashMap<>();
     private @Nullable ClassCopy forText;
     private boolean hasInstances;
     private volatile boolean areSeveral;
+    private volatile boolean hasExecuted;
 
     ClassCopies(BuildLoader build) {
         this.build = build;
@@ -40,10 +44,38 @@ final class ClassCopies {
                 return copy;
             }
         }
+        return takeNew();
+    }
+
+    /** Takes a copy that has never been used. The caller releases it. */
+    synchronized ClassCopy takeNew() {
         ClassCopy added = newCopy();
         added.retain();
         all.add(added);
         return added;
+    }
+
+    /** Keeps a copy from being taken again. */
+    synchronized void discard(ClassCopy copy) {
+        all.remove(copy);
+    }
+
+    Leftovers leftoversOf(String name) {
+        return leftovers.computeIfAbsent(name, unused -> new Leftovers(this, name));
+    }
+
+    void onExecuted() {
+        hasExecuted = true;
+    }
+
+    /** Whether any machine of the build has executed an input. */
+    boolean hasExecuted() {
+        return hasExecuted;
+    }
+
+    /** Gives a variant's further machines outside a node another copy. */
+    synchronized void replaceOfVariant(String name, ClassCopy next) {
+        byVariant.put(name, next);
     }
 
     /** Returns the copy for a variant's machines outside a node, in a command or a host process. It is never released. */

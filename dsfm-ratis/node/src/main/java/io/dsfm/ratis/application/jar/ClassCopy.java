@@ -38,6 +38,7 @@ final class ClassCopy {
     private final AtomicInteger uses = new AtomicInteger();
     private final Queue<Class<?>> threadLocalUsers = new ConcurrentLinkedQueue<>();
     private volatile boolean isRetired;
+    private volatile boolean hasRun;
     private volatile @Nullable List<StateMachineProvider> providers;
 
     ClassCopy(ClassLoader loader, Registries registries, ClassCopies siblings) {
@@ -101,6 +102,29 @@ final class ClassCopy {
 
     boolean isInUse() {
         return uses.get() > 0;
+    }
+
+    /** Whether anything but its one holder uses the copy, such as an open machine. */
+    boolean isShared() {
+        return uses.get() > 1;
+    }
+
+    /** Whether a machine has executed or restored anything since the copy was last found free of {@link Leftovers}. */
+    boolean hasRun() {
+        return hasRun;
+    }
+
+    void onRestoring() {
+        hasRun = true;
+    }
+
+    void onExecuting() {
+        hasRun = true;
+        siblings.onExecuted();
+    }
+
+    void onClean() {
+        hasRun = false;
     }
 
     void retain() {

@@ -36,6 +36,11 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
     final ClassCopy classes;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
+    private boolean hasExecuted;
+
+    /** Why the machine may execute nothing until its state is replaced, or null. */
+    private volatile @Nullable String refusal;
+
     private JarMachine(StateMachine machine, ClassCopy classes) {
         this.machine = machine;
         this.internals = MachineInternals.of(machine);
@@ -45,7 +50,7 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
     }
 
     /** Wraps {@code machine}. The wrapper is {@link Revertible} and {@link Freezable} if the machine is. */
-    static StateMachine of(StateMachine machine, ClassCopy classes) {
+    static JarMachine of(StateMachine machine, ClassCopy classes) {
         if (machine instanceof Revertible) {
             return machine instanceof Freezable ? new WithBoth(machine, classes) : new WithRollback(machine, classes);
         }
@@ -76,8 +81,29 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
         return OlderServices.overridesOnHistoryLost(any);
     }
 
+    /** Makes the machine throw instead of executing, unless it has restored a snapshot. */
+    void requireRestore(String why) {
+        refusal = why;
+    }
+
+    private void onExecuting() {
+        if (!hasExecuted) {
+            if (refusal != null) {
+                throw new IllegalStateException(refusal);
+            }
+            hasExecuted = true;
+            classes.onExecuting();
+        }
+    }
+
+    private void onRestoring() {
+        refusal = null;
+        classes.onRestoring();
+    }
+
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+        onExecuting();
         ClassLoader before = contextLoader.enter(); // a lambda would be allocated for every input
         try {
             machine.execute(context, input, outputs);
@@ -104,6 +130,7 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
+        onExecuting();
         Object unused = compute(() -> {
             machine.onTimer(context, timerId, outputs);
             return null;
@@ -162,11 +189,13 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
 
     @Override
     public void restoreSnapshot(InputStream in) throws IOException {
+        onRestoring();
         contextLoader.run(() -> machine.restoreSnapshot(in));
     }
 
     @Override
     public void restoreSnapshot(int specificationVersion, InputStream in) throws IOException {
+        onRestoring();
         contextLoader.run(() -> machine.restoreSnapshot(specificationVersion, in));
     }
 

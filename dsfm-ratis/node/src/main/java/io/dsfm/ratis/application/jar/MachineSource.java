@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.jar;
 
+import java.util.function.Function;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.util.Map;
@@ -8,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the successive in-process machines of one instance, shadow or trial. They all run the same {@link ClassCopy}, which no
- * other source gets meanwhile. So a rollback or a restore initializes no class again, and two threads share no static field.
+ * other source gets meanwhile. So a rollback or a restore initializes no class again, and two threads share no static field. Only a
+ * variant that has {@link Leftovers} gets a new copy for each machine.
  *
  * <p>Threading: thread-safe. No application code runs under its lock.
  */
@@ -16,6 +18,9 @@ public final class MachineSource {
 
     private final Build build;
     private @Nullable ClassCopy held;
+
+    /** The thread that has taken the copy to create a machine, unless the source was released since. */
+    private @Nullable Thread creator;
 
     public MachineSource(Build build) {
         this.build = build;
@@ -30,11 +35,17 @@ public final class MachineSource {
         if (!(build.provider() instanceof VariantJar jar)) {
             return create(build.provider(), settings);
         }
-        ClassCopy copy = retained(jar);
+        Function<StateMachineProvider, StateMachine> factory = provider -> create(provider, settings);
+        ClassCopy copy = takeHeld(jar);
         try {
-            return jar.createIn(copy, provider -> create(provider, settings));
+            ClassCopy clean = jar.withoutLeftovers(copy, factory);
+            if (!clean.equals(copy)) {
+                copy.release();
+                copy = clean;
+            }
+            return jar.createIn(copy, factory);
         } finally {
-            copy.release();
+            giveBack(copy);
         }
     }
 
@@ -42,13 +53,23 @@ public final class MachineSource {
         return Objects.requireNonNull(provider.create(settings), "create() returned null");
     }
 
-    /** The extra use covers a constructor that still runs when another thread releases this source. */
-    private synchronized ClassCopy retained(VariantJar jar) {
-        if (held == null) {
-            held = jar.loader().copies().take();
+    /** The caller holds the copy meanwhile, because a constructor may still run when another thread releases this source. */
+    private synchronized ClassCopy takeHeld(VariantJar jar) {
+        ClassCopy copy = held == null ? jar.loader().copies().take() : held;
+        held = null;
+        creator = Thread.currentThread();
+        return copy;
+    }
+
+    private void giveBack(ClassCopy copy) {
+        synchronized (this) {
+            if (Thread.currentThread().equals(creator)) {
+                held = copy;
+                creator = null;
+                return;
+            }
         }
-        held.retain();
-        return held;
+        copy.release();
     }
 
     /** Continues with the classes of an open machine, which the instance may have taken over from a trial. */
@@ -79,6 +100,7 @@ public final class MachineSource {
     private synchronized @Nullable ClassCopy replace(@Nullable ClassCopy next) {
         ClassCopy last = held;
         held = next;
+        creator = null;
         return last;
     }
 

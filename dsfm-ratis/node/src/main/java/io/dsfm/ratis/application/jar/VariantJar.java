@@ -225,7 +225,12 @@ public final class VariantJar implements StateMachineProvider {
         ClassCopies copies = loader.copies();
         String name = Variants.nameOf(provider);
         try {
-            return createIn(sharesStatics ? copies.original() : copies.ofVariant(name), factory);
+            if (sharesStatics) {
+                return wrap(copies.original(), factory);
+            }
+            ClassCopy classes = withoutLeftovers(copies.ofVariant(name), factory);
+            copies.replaceOfVariant(name, classes);
+            return createIn(classes, factory);
         } catch (IsolationError e) {
             // A command runs its variants on one thread, so they can share classes that cannot be initialized twice.
             if (!copies.tryShareOriginal(name)) {
@@ -235,7 +240,24 @@ public final class VariantJar implements StateMachineProvider {
         }
     }
 
+    /** Returns the classes for the next machine; see {@link Leftovers#choose}. A service keeps its state only in its tables. */
+    ClassCopy withoutLeftovers(ClassCopy held, Function<StateMachineProvider, StateMachine> factory) {
+        return Builds.isService(this) ? held : leftovers().choose(held, classes -> wrap(classes, factory));
+    }
+
+    private Leftovers leftovers() {
+        return loader.copies().leftoversOf(Variants.nameOf(provider));
+    }
+
     StateMachine createIn(ClassCopy classes, Function<StateMachineProvider, StateMachine> factory) {
+        JarMachine machine = wrap(classes, factory);
+        if (!Builds.isService(this)) {
+            leftovers().onCreated(machine);
+        }
+        return machine;
+    }
+
+    private JarMachine wrap(ClassCopy classes, Function<StateMachineProvider, StateMachine> factory) {
         classes.requireIsolated();
         try {
             return classes.context().call(() -> JarMachine.of(factory.apply(providerIn(classes)), classes));
