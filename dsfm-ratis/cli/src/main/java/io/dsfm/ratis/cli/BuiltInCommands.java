@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.cli.recovery.ReplaceJarCommand;
 import io.dsfm.ratis.cli.call.QueryCommand;
 import io.dsfm.ratis.cli.call.SubmitCommand;
 import io.dsfm.ratis.cli.call.TailCommand;
@@ -67,6 +68,7 @@ final class BuiltInCommands {
         BY_NAME.put("restore", RestoreCommand.class);
         BY_NAME.put("recover", RecoverCommand.class);
         BY_NAME.put("force-recovery", ForceRecoveryCommand.class);
+        BY_NAME.put("replace-jar", ReplaceJarCommand.class);
         BY_NAME.put("verify", VerifyCommand.class);
         BY_NAME.put("prepare", PrepareCommand.class);
         BY_NAME.put(WarmUpCommand.NAME, WarmUpCommand.class);

@@ -26,7 +26,7 @@ final class CommandList {
                     "snapshot",
                     "calls",
                     "prepare"),
-            new Task("Upgrade", "impact", "deploy", "differences", "activate"),
+            new Task("Upgrade", "impact", "deploy", "differences", "activate", "replace-jar"),
             new Task("Back up and restore", "backup", "archive", "verify", "restore"),
             new Task("Investigate and repair", "history", "replay", "dispute", "skip", "recover", "force-recovery"));
 

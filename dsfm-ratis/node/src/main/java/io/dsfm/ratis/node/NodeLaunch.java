@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.core.race.ReleasePolicy;
+import io.dsfm.ratis.node.upgrade.StartWatch;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
@@ -14,5 +16,15 @@ public final class NodeLaunch {
     public static DsfmNode launch(NodeConfig config, boolean isJoining, VariantCheck.Chosen chosen)
             throws ConfigException, DamagedDataException, NodeStartException {
         return DsfmNode.launchChosen(config, isJoining, chosen, Surroundings.ofSockets(config));
+    }
+
+    /** Returns the watch of a node that has just been launched. */
+    public static StartWatch watch(DsfmNode node) {
+        NodeParts parts = node.parts();
+        return new StartWatch(
+                parts.execution(),
+                parts.storage().store(),
+                parts.snapshotParts().loader().outcome(),
+                ReleasePolicy.instancesNeeded(ReleasePolicy.parse(node.config().arbiter().policy())));
     }
 }

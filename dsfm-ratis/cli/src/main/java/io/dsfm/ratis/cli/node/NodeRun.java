@@ -8,7 +8,6 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.api.ApiPorts;
-import io.dsfm.ratis.node.NodeLaunch;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.preflight.ListenCheck;
@@ -106,13 +105,13 @@ public record NodeRun(
         List<HostedNodes.Launch> launches = new ArrayList<>();
         for (int i = 0; i < configs.size(); i++) {
             // A catalog for each node, so that they share no provider.
-            launches.add(check(configs.get(i), configFiles.get(i), catalogs.load()));
+            launches.add(check(configs.get(i), configFiles.get(i), catalogs.load(), start));
         }
 
         return () -> HostedNodes.launch(launches, start::isStopped);
     }
 
-    private HostedNodes.Launch check(NodeConfig config, Path file, StateMachineCatalog catalog)
+    private HostedNodes.Launch check(NodeConfig config, Path file, StateMachineCatalog catalog, StoppableStart start)
             throws ConfigException, DamagedDataException, NodeStartException {
         VariantCheck.Chosen chosen = VariantCheck.choose(config, file.toString(), catalog.providers());
         NodeTls.load(config, file.toString());
@@ -122,7 +121,7 @@ public record NodeRun(
         ListenCheck.check(config);
         chosen.repairIdentity(config);
         DataDirectory.check(config, chosen.version(config));
-        return new HostedNodes.Launch(config, () -> NodeLaunch.launch(config, joins, chosen));
+        return new HostedNodes.Launch(config, () -> new FixingStart(config, joins, chosen).launch(start::isStopped));
     }
 
     /** Synchronized, so that the lines of one node stay together. */

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli.recovery;
 
+import io.dsfm.ratis.stored.restore.JarFallback;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ByteProgress;
@@ -75,6 +76,12 @@ public final class RestoreCommand extends DsfmCommand {
                     "Start with an archive's last snapshot before this point, so that 'dsfm calls' can list the calls since then (default: --until).")
     private @Nullable RestorePoint replayFrom;
 
+    @Option(
+            names = "--replace-jar",
+            paramLabel = "JAR",
+            description = "A fixed build that replaces the deployed jar of its version, in the replay and in the new group.")
+    private @Nullable Path fixedJar;
+
     @Override
     public Integer call() throws Exception {
         if (replayFrom != null && !Archive.isArchive(file)) {
@@ -134,9 +141,21 @@ public final class RestoreCommand extends DsfmCommand {
     private Outcome restoreFrom(
             Callable<InputStream> source, boolean isRereadable, NodeConfig config, VariantCheck.Chosen chosen)
             throws Exception {
+        JarFallback.Attempt<Outcome, Exception> attempt = jars -> restoreWith(jars, source, isRereadable, config, chosen);
+        if (fixedJar != null) {
+            return attempt.run(JarFallback.replacingWith(ReplaceJarCommand.open(fixedJar, config)));
+        }
+        return isRereadable
+                ? JarFallback.run(chosen.all(), config.arbiter().stall(), attempt)
+                : attempt.run(JarFallback.ofPipe());
+    }
+
+    private Outcome restoreWith(
+            JarFallback jars, Callable<InputStream> source, boolean isRereadable, NodeConfig config, VariantCheck.Chosen chosen)
+            throws Exception {
         return VariantFallback.run(isRereadable ? chosen.full() : chosen.full().subList(0, 1), variants -> {
             Restore restore = new Restore(config, configFile.toString(), variants.get(0), chosen.shadows(), until)
-                    .checkingWith(chosen.full());
+                    .checkingWith(chosen.full()).choosingJars(jars);
             if (isRereadable) {
                 restore.rereading(() -> new BufferedInputStream(source.call(), BUFFER_BYTES));
             }

@@ -1,5 +1,8 @@
 package io.dsfm.ratis.cli.recovery;
 
+import io.dsfm.ratis.stored.restore.JarFallback;
+import java.util.OptionalLong;
+import java.time.Duration;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ByteProgress;
@@ -104,23 +107,23 @@ public final class VerifyCommand extends DsfmCommand {
     private String replay(Path local) throws Exception {
         List<StateMachineProvider> installed = StateMachineCatalog.load().providers();
         try {
-            return VariantFallback.run(
+            return JarFallback.run(installed, Duration.ZERO, jars -> VariantFallback.run(
                     installed,
                     builds -> Files.isDirectory(local)
-                            ? "restored: " + Restore.trySnapshot(local, builds) + "; 'dsfm replay' executes the log"
-                            : "replayed: to sequence " + replayBackup(local, builds));
+                            ? "restored: " + Restore.trySnapshot(local, builds, jars) + "; 'dsfm replay' executes the log"
+                            : "replayed: to sequence " + replayBackup(local, builds, jars)));
         } catch (IOException e) {
             throw unreadable(e);
         }
     }
 
-    private long replayBackup(Path file, List<StateMachineProvider> installed) throws IOException, RestoreException {
+    private long replayBackup(Path file, List<StateMachineProvider> installed, JarFallback jars) throws IOException, RestoreException {
         if (Files.isRegularFile(file)) { // a pipe cannot be read again
             try (InputStream backup = new BufferedInputStream(Files.newInputStream(file))) {
                 backup.mark(BackupReader.MARK_BYTES);
                 if (BackupReader.isBackup(backup)) {
                     backup.reset();
-                    return Restore.dryRun(backup, installed).sequence();
+                    return Restore.dryRun(backup, installed, OptionalLong.empty(), jars).sequence();
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.jar;
 
+import java.util.function.Predicate;
 import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.statemachine.StateMachine;
@@ -58,12 +59,25 @@ public final class Builds {
         return build.requiredOutputBytes() > Math.max(configuredBytes, declaredBytes);
     }
 
-    /** Whether a build may run: it has the jar that the log names for its version, or is configured if there is none. */
+    /** Whether a build may run: it has the jar that the log names for its version or a fix of it, or is configured if there is none. */
     public static boolean isAdmitted(StateMachineProvider build, DeployedJars jars) {
         long jar = jars.jarOf(build.specificationVersion());
         return jar == DeployedJars.CONFIGURED
                 ? !VariantJar.isDeployed(build)
-                : Fingerprint.ofContents(build).containsValue(jar);
+                : VariantJar.replacedJar(build) == jar || Fingerprint.ofContents(build).containsValue(jar);
+    }
+
+    /** Leaves out the builds that a fix among them replaces, such as a configured copy of the deployed jar. */
+    public static <T> List<T> withoutReplaced(List<T> builds, Function<T, StateMachineProvider> providerOf) {
+        List<Long> replaced = builds.stream()
+                .map(build -> VariantJar.replacedJar(providerOf.apply(build)))
+                .filter(jar -> jar != 0)
+                .toList();
+        Predicate<StateMachineProvider> isReplaced = build -> VariantJar.replacedJar(build) == 0
+                && replaced.stream().anyMatch(jar -> Fingerprint.ofContents(build).containsValue(jar));
+        return builds.stream()
+                .filter(build -> !isReplaced.test(providerOf.apply(build)))
+                .toList();
     }
 
     /** Whether a machine of the build can continue with another version without a conversion. */

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.application.jar;
 
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.InstanceProfile;
@@ -39,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class JarStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(JarStore.class);
-    private static final String PARTIAL = ".part";
+    static final String PARTIAL = ".part";
     /** A second name of a received jar, under which it was loaded before its version, and so its final name, was known. */
     private static final String LOADED = ".loaded";
 
@@ -54,7 +56,7 @@ public final class JarStore {
     private final Path folder;
     private final List<Jar> all = new CopyOnWriteArrayList<>();
 
-    /** A loaded jar, with a build for each instance. */
+    /** A loaded jar, with its {@link StoredJar#fingerprint}, and a build for each instance. */
     public record Jar(StoredJar file, long fingerprint, List<Build> builds) {
 
         public int version() {
@@ -80,16 +82,25 @@ public final class JarStore {
     public void open() {
         try {
             deleteSecondNames("");
-            for (StoredJar file : isEnabled() ? StoredJar.in(config.dataDirectory()) : List.<StoredJar>of()) {
+            for (StoredJar file : isEnabled() ? StoredJar.inUse(config.dataDirectory()) : List.<StoredJar>of()) {
                 try {
                     file.verify();
                     add(file, open(file.file(), file.isDeployed()));
+                    deleteReplacedBy(file, other -> other.fix() != null); // a downgrade of DSFM needs the original
                 } catch (IOException e) {
                     LOG.warn("ignoring a stored jar: {}", e.getMessage());
                 }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private void deleteReplacedBy(StoredJar jar, Predicate<StoredJar> isUnneeded) throws IOException {
+        for (StoredJar other : StoredJar.in(config.dataDirectory())) {
+            if (jar.replaces(other) && isUnneeded.test(other)) {
+                Files.delete(other.file());
+            }
         }
     }
 
@@ -139,7 +150,7 @@ public final class JarStore {
             throw new IOException("the jar is too large: sizeBytes=" + size + ", accepted: up to " + JAR_BYTES_MAX);
         }
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
-            requireRoom(size - out.length());
+            requireRoom(folder, size - out.length());
             if (chunk.getOffset() == out.length()) {
                 out.seek(out.length());
                 out.write(chunk.getData().toByteArray());
@@ -151,7 +162,7 @@ public final class JarStore {
         }
     }
 
-    private void requireRoom(long bytes) throws IOException {
+    static void requireRoom(Path folder, long bytes) throws IOException {
         long free = folder.toFile().getUsableSpace();
         if (free < bytes + RESERVE_BYTES) {
             throw new IOException(
@@ -171,19 +182,24 @@ public final class JarStore {
         }
         String sha256 = StoredJar.sha256(configured);
         Path partial = partial(sha256);
-        requireRoom(Files.size(configured));
+        requireRoom(folder, Files.size(configured));
         Files.copy(configured, partial, StandardCopyOption.REPLACE_EXISTING);
         // A trial machine would initialize the classes that are already running a second time.
         boolean isProven = running.stream().map(Build::provider).allMatch(VariantJar::isSelfContained);
-        complete(sha256, false, isProven);
+        complete(sha256, false, null, isProven);
     }
 
     /** Verifies a received file, tries it, and makes it durable. Returns an earlier jar with the same content, if any. */
     public Jar complete(String sha256, boolean isDeployed) throws IOException, InterruptedException {
-        return complete(sha256, isDeployed, false);
+        return complete(sha256, isDeployed, null, false);
     }
 
-    private Jar complete(String sha256, boolean isDeployed, boolean isProven) throws IOException, InterruptedException {
+    /** Like {@link #complete(String, boolean)}, for a fix that another member has checked and installed. */
+    public Jar complete(String sha256, StoredJar.Fix fix) throws IOException, InterruptedException {
+        return complete(sha256, true, fix, false);
+    }
+
+    private Jar complete(String sha256, boolean isDeployed, StoredJar.@Nullable Fix fix, boolean isProven) throws IOException, InterruptedException {
         Path partial = partial(sha256);
         Path loaded = folder.resolve(secondNamePrefix(sha256, isDeployed) + UUID.randomUUID() + LOADED);
         Jar added = null;
@@ -194,11 +210,12 @@ public final class JarStore {
             linkOrCopy(partial, loaded);
             List<StateMachineProvider> providers = tryInTime(loaded, () -> tryOut(loaded, isDeployed, isProven));
             int version = providers.get(0).specificationVersion();
-            Optional<Jar> same = find(version, isDeployed ? Fingerprint.ofContent(partial) : DeployedJars.CONFIGURED);
+            long fingerprint = fix == null ? Fingerprint.ofContent(partial) : fix.replaced();
+            Optional<Jar> same = find(version, isDeployed ? fingerprint : DeployedJars.CONFIGURED);
             if (same.isPresent()) {
                 return same.get();
             }
-            StoredJar file = StoredJar.of(config.dataDirectory(), version, isDeployed, sha256);
+            StoredJar file = fix == null ? StoredJar.of(config.dataDirectory(), version, isDeployed, sha256) : StoredJar.of(config.dataDirectory(), version, fix, sha256);
             DurableFile.force(partial);
             Files.move(partial, file.file(), StandardCopyOption.ATOMIC_MOVE);
             DurableFile.force(folder);
@@ -217,7 +234,7 @@ public final class JarStore {
         try {
             Files.createLink(second, existing);
         } catch (IOException | UnsupportedOperationException e) {
-            requireRoom(Files.size(existing));
+            requireRoom(folder, Files.size(existing));
             Files.copy(existing, second);
         }
     }
@@ -294,13 +311,19 @@ public final class JarStore {
     }
 
     private Jar add(StoredJar file, List<StateMachineProvider> providers) {
+        StoredJar.Fix fix = file.fix();
+        if (fix != null) {
+            providers.forEach(build -> VariantJar.markAsFix(build, fix.replaced()));
+            LOG.info("a fixed jar replaces the deployed one: version={}, sha256={}", file.version(), file.sha256());
+        }
+        String name = "v" + file.version() + (fix == null ? "" : "-fixed");
         List<Build> builds = new ArrayList<>();
         for (InstanceProfile own : config.fullInstances()) {
             InstanceProfile profile =
-                    own.from(file.file()).named(own.name().isEmpty() ? "v" + file.version() : own.name());
+                    own.from(file.file()).named(own.name().isEmpty() ? name : own.name());
             builds.add(new Build(profile, providers.get(builds.size())));
         }
-        Jar jar = new Jar(file, Fingerprint.ofContent(file.file()), builds);
+        Jar jar = new Jar(file, file.fingerprint(), builds);
         all.add(jar);
         return jar;
     }
@@ -308,6 +331,7 @@ public final class JarStore {
     /** Leaves the class loaders open, because a later version may have taken over objects of their classes. */
     public void remove(Jar jar) throws IOException {
         all.remove(jar);
+        deleteReplacedBy(jar.file(), other -> true);
         Files.deleteIfExists(jar.file().file());
         deleteSecondNames(secondNamePrefix(jar.file().sha256(), jar.file().isDeployed()));
         LOG.info("deleted a jar that is no longer needed: file={}", jar.file().file());

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.jar;
 
+import org.jspecify.annotations.Nullable;
 import io.dsfm.ratis.core.base.log.Sha256;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -22,27 +23,46 @@ import org.slf4j.LoggerFactory;
  * A jar of the application in a data directory. The file's name holds everything else, so a copy of the file is complete.
  *
  * @param isDeployed false for the node's copy of its configured jar
+ * @param fix null unless it is a {@link FixedJar}, which counts as deployed
  */
-public record StoredJar(Path file, int version, boolean isDeployed, String sha256) {
+public record StoredJar(Path file, int version, boolean isDeployed, String sha256, @Nullable Fix fix) {
 
     public static final String FOLDER = "jars";
 
-    private static final Pattern NAME = Pattern.compile("([0-9]{1,10})-(deployed|configured)-([0-9a-f]{64})\\.jar");
+    private static final Pattern NAME = Pattern.compile(
+            "([0-9]{1,10})-(deployed|configured|fixed-([0-9a-f]{16})-([0-9]{1,18}))-([0-9a-f]{64})\\.jar");
+
+    /**
+     * What makes a jar a fix.
+     *
+     * @param replaced the fingerprint by which the log names the deployed jar
+     * @param millis when the fix was installed. The latest fix of a jar wins
+     */
+    public record Fix(long replaced, long millis) {}
 
     public static StoredJar of(Path dataDirectory, int version, boolean isDeployed, String sha256) {
         String name = version + (isDeployed ? "-deployed-" : "-configured-") + sha256 + ".jar";
-        return new StoredJar(dataDirectory.resolve(FOLDER).resolve(name), version, isDeployed, sha256);
+        return new StoredJar(dataDirectory.resolve(FOLDER).resolve(name), version, isDeployed, sha256, null);
+    }
+
+    public static StoredJar of(Path dataDirectory, int version, Fix fix, String sha256) {
+        String name = version + "-fixed-" + HexFormat.of().toHexDigits(fix.replaced()) + "-" + fix.millis() + "-"
+                + sha256 + ".jar";
+        return new StoredJar(dataDirectory.resolve(FOLDER).resolve(name), version, true, sha256, fix);
     }
 
     /** Returns the jar with this file name, or nothing if no stored jar has such a name. */
     public static Optional<StoredJar> named(Path dataDirectory, String name) {
-        return Optional.of(NAME.matcher(name))
-                .filter(Matcher::matches)
-                .map(parts -> of(
-                        dataDirectory,
-                        (int) Long.parseLong(parts.group(1)),
-                        parts.group(2).equals("deployed"),
-                        parts.group(3)));
+        Matcher parts = NAME.matcher(name);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        int version = (int) Long.parseLong(parts.group(1));
+        if (parts.group(3) == null) {
+            return Optional.of(of(dataDirectory, version, parts.group(2).equals("deployed"), parts.group(5)));
+        }
+        Fix fix = new Fix(HexFormat.fromHexDigitsToLong(parts.group(3)), Long.parseLong(parts.group(4)));
+        return Optional.of(of(dataDirectory, version, fix, parts.group(5)));
     }
 
     /** Lists the jars of a data directory, lowest version first. */
@@ -56,6 +76,27 @@ public record StoredJar(Path file, int version, boolean isDeployed, String sha25
         }
     }
 
+    /** Like {@link #in}, without the jars that a fix has replaced. */
+    public static List<StoredJar> inUse(Path dataDirectory) throws IOException {
+        List<StoredJar> all = in(dataDirectory);
+        return all.stream()
+                .filter(jar -> all.stream().noneMatch(other -> other.replaces(jar)))
+                .toList();
+    }
+
+    /** Whether this is a fix of the other jar, or a later fix of the same jar. */
+    public boolean replaces(StoredJar other) {
+        if (fix == null || !other.isDeployed || other.version != version || other.fingerprint() != fix.replaced()) {
+            return false;
+        }
+        return other.fix == null || other.fix.millis() < fix.millis();
+    }
+
+    /** Returns the fingerprint by which the log names this jar, or the jar that it replaces. */
+    public long fingerprint() {
+        return fix == null ? Fingerprint.ofContent(file) : fix.replaced();
+    }
+
     /**
      * Loads the jars of a data directory for an offline replay. {@code ProviderVersions} picks those that the log names.
      *
@@ -64,7 +105,7 @@ public record StoredJar(Path file, int version, boolean isDeployed, String sha25
     public static List<StateMachineProvider> providers(Path dataDirectory, String application, String variant)
             throws IOException {
         List<StateMachineProvider> all = new ArrayList<>();
-        for (StoredJar jar : in(dataDirectory)) {
+        for (StoredJar jar : inUse(dataDirectory)) {
             try {
                 jar.verify();
                 all.add(jar.open(application, variant));
@@ -94,8 +135,12 @@ public record StoredJar(Path file, int version, boolean isDeployed, String sha25
     }
 
     public StateMachineProvider open(String application, String variant) throws IOException {
-        return isDeployed
+        StateMachineProvider build = isDeployed
                 ? VariantJar.openDeployed(file, application, variant)
                 : VariantJar.open(file, application, variant);
+        if (fix != null) {
+            VariantJar.markAsFix(build, fix.replaced());
+        }
+        return build;
     }
 }

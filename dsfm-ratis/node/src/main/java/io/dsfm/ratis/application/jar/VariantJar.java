@@ -32,6 +32,7 @@ public final class VariantJar implements StateMachineProvider {
     private final ContextLoader contextLoader;
     private final boolean isFromSource;
     private volatile boolean isDeployed;
+    private volatile long replacedJar;
     private volatile boolean sharesStatics;
 
     VariantJar(StateMachineProvider provider, BuildLoader loader, boolean isFromSource) {
@@ -87,6 +88,18 @@ public final class VariantJar implements StateMachineProvider {
 
     public static boolean isDeployed(StateMachineProvider build) {
         return build instanceof VariantJar jar && jar.isDeployed;
+    }
+
+    /** Lets a build run wherever the log names the deployed jar with this fingerprint. */
+    static void markAsFix(StateMachineProvider build, long replaced) {
+        if (build instanceof VariantJar jar) {
+            jar.replacedJar = replaced;
+        }
+    }
+
+    /** Returns the fingerprint of the deployed jar that a build replaces, or 0. */
+    static long replacedJar(StateMachineProvider build) {
+        return build instanceof VariantJar jar ? jar.replacedJar : 0;
     }
 
     /** Needed because URLClassLoader silently skips a file that is not a jar. */

@@ -32,6 +32,7 @@ public final class ProviderVersions implements Versions {
     private final Map<Integer, StateMachineProvider> ran = new HashMap<>();
 
     private int current;
+    private boolean prefersDeployed;
     private DeployedJars jars = DeployedJars.NONE;
 
     /** Runs the builds in this process. Uses the first one that executes a version. */
@@ -42,6 +43,11 @@ public final class ProviderVersions implements Versions {
     public ProviderVersions(List<StateMachineProvider> builds, Function<StateMachineProvider, StateMachine> machines) {
         this.builds = List.copyOf(builds);
         this.machines = machines;
+    }
+
+    /** Says whether only its own jar may run a deployed version, as on a node, if that jar is among the builds. */
+    public void preferDeployed(boolean isPreferred) {
+        prefersDeployed = isPreferred;
     }
 
     /**
@@ -69,8 +75,15 @@ public final class ProviderVersions implements Versions {
     /** Unlike on a node, any build that the user supplies may run, because a replay exists to try them. */
     private List<StateMachineProvider> usable() {
         return builds.stream()
-                .filter(build -> !VariantJar.isDeployed(build) || Builds.isAdmitted(build, jars))
+                .filter(build -> Builds.isAdmitted(build, jars) || !VariantJar.isDeployed(build) && !mustYield(build))
                 .toList();
+    }
+
+    private boolean mustYield(StateMachineProvider supplied) {
+        return prefersDeployed
+                && builds.stream()
+                        .filter(build -> build.specificationVersion() == supplied.specificationVersion())
+                        .anyMatch(build -> VariantJar.isDeployed(build) && Builds.isAdmitted(build, jars));
     }
 
     @Override
@@ -101,7 +114,8 @@ public final class ProviderVersions implements Versions {
 
     @Override
     public boolean canSwitchInPlace(int from, int to) {
-        return Builds.switchesInPlace(ran.get(from), from, to);
+        StateMachineProvider running = ran.get(from);
+        return Builds.switchesInPlace(running, from, to) && !(prefersDeployed && hasWrongJar(from));
     }
 
     @Override

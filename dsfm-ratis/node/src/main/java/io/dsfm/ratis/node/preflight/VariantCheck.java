@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.preflight;
 
+import java.util.stream.Stream;
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.application.jar.Variants;
@@ -46,6 +47,10 @@ public final class VariantCheck {
 
     /** The providers of a node's instances, in configuration order. */
     public record Chosen(List<StateMachineProvider> full, List<StateMachineProvider> shadows) {
+
+        public List<StateMachineProvider> all() {
+            return Stream.concat(full.stream(), shadows.stream()).toList();
+        }
 
         /** Returns the application version to start with: the stored data's if it is installed, else the full instances'. */
         public int version(NodeConfig config) throws DamagedDataException {

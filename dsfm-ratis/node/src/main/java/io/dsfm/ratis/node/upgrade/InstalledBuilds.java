@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.upgrade;
 
+import io.dsfm.ratis.application.jar.FixedJar;
+import java.util.HexFormat;
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.BuildIdentity;
 import io.dsfm.ratis.application.jar.Builds;
@@ -69,6 +71,9 @@ public final class InstalledBuilds {
     /** Like the other constructor. {@code placement} gives each build the directory for its files. */
     public InstalledBuilds(NodeConfig config, VariantCheck.Chosen chosen, int version, UnaryOperator<Build> placement) {
         this.version = version;
+        if (!config.network().deploy()) {
+            FixedJar.recognize(chosen.all(), config.dataDirectory());
+        }
         List<InstanceProfile> instances = config.fullInstances();
         for (int i = 0; i < instances.size(); i++) {
             full.add(new Build(instances.get(i), chosen.full().get(i)));
@@ -114,9 +119,12 @@ public final class InstalledBuilds {
         return identities;
     }
 
-    /** Identifies the instances and their builds of a version. A deployed jar needs no identity, because the log names it. */
+    /** Identifies the instances and their builds of a version. A deployed jar needs no identity, because the log names it, but its fix does. */
     public long identityOf(int executed) {
-        return Digest64.append(profilesIdentity, orderedIdentities.getOrDefault(executed, 0L));
+        return stored.all().stream()
+                .filter(jar -> jar.file().fix() != null && Builds.executes(jar.builds().get(0).provider(), executed))
+                .mapToLong(jar -> HexFormat.fromHexDigitsToLong(jar.file().sha256(), 0, 16))
+                .reduce(Digest64.append(profilesIdentity, orderedIdentities.getOrDefault(executed, 0L)), Digest64::append);
     }
 
     public JarStore stored() {
@@ -167,10 +175,11 @@ public final class InstalledBuilds {
 
     /** The builds that an instance can run: its own, one for each other version of the shadows, and the stored jars. */
     public List<Build> of(int instance) {
-        return Stream.concat(
+        List<Build> all = Stream.concat(
                         ofInstances.get(instance).stream(),
                         stored.all().stream().map(jar -> jar.builds().get(instance)))
                 .toList();
+        return Builds.withoutReplaced(all, Build::provider);
     }
 
     /**

@@ -132,22 +132,30 @@ public final class JarKeeper {
                     instance.faults().onVersionInstalled();
                     instance.allowAnySnapshot();
                 }
+            } else if (!instance.isTrusted()) {
+                // It may run a configured copy of a deployed jar that the others have replaced.
+                DeployedJars jars = replicas.jars();
+                if (jars.jarOf(jars.active()) != DeployedJars.CONFIGURED) {
+                    fetch(jars.active(), jars.jarOf(jars.active()));
+                }
             }
         }
     }
 
     private void fetch(int version, long jar) throws InterruptedException {
         failedNanos.values().removeIf(nanos -> System.nanoTime() - nanos > RETRY_NANOS);
-        for (String node : peers.connected()) {
-            if (store.find(version, jar).isPresent() || failedNanos.containsKey(node)) {
-                continue;
-            }
+        if (store.find(version, jar).isPresent()) {
+            return;
+        }
+        List<String> nodes = peers.connected().stream().filter(node -> !failedNanos.containsKey(node)).toList();
+        for (String node : peers.byLatestFix(nodes, version, jar)) {
             try {
                 boolean isFetched = peers.tryFetch(node, version, jar);
                 if (isFetched) {
                     LOG.info("fetched the jar of version {}: from={}", version, node);
                     hold(version, jar); // while the instances replay the log before its activation
                     install();
+                    return;
                 }
             } catch (IOException e) {
                 failedNanos.put(node, System.nanoTime());

@@ -1,5 +1,8 @@
 package io.dsfm.ratis.node.upgrade;
 
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.application.jar.JarStore;
 import io.dsfm.ratis.application.jar.StoredJar;
@@ -45,6 +48,7 @@ public final class JarProtocol {
             return CompletableFuture.failedFuture(new PeerException(Deployment.DISABLED));
         }
         return CompletableFuture.supplyAsync(() -> store.find(request.getVersion(), request.getFingerprint())
+                .filter(jar -> jar.file().fix() == null || request.getAcceptsFix())
                 .map(jar -> read(jar.file(), request.getOffset()))
                 .orElse(DeployRequest.getDefaultInstance()));
     }
@@ -55,6 +59,7 @@ public final class JarProtocol {
             return DeployRequest.newBuilder()
                     .setSha256(jar.sha256())
                     .setSizeBytes(Files.size(jar.file()))
+                    .setFixedMillis(jar.fix() == null ? 0 : jar.fix().millis())
                     .setOffset(offset)
                     .setData(ByteString.copyFrom(in.readNBytes(CHUNK_BYTES)))
                     .build();
@@ -67,14 +72,31 @@ public final class JarProtocol {
         return others.get().stream().filter(network::isConnected).toList();
     }
 
-    /** Fetches a jar into the store. Returns false if the node does not have it. */
+    /** Orders nodes by their fix of a jar, latest first, because a fix is installed on one node after the other. */
+    List<String> byLatestFix(List<String> nodes, int version, long jar) throws InterruptedException {
+        Map<String, Long> fixedMillis = new HashMap<>();
+        for (String node : jar == DeployedJars.CONFIGURED ? List.<String>of() : nodes) {
+            try {
+                fixedMillis.put(node, ask(node, version, jar, 0).getFixedMillis());
+            } catch (IOException e) {
+                // The fetch reports it.
+            }
+        }
+        return nodes.stream()
+                .sorted(Comparator.comparingLong(node -> -fixedMillis.getOrDefault(node, 0L)))
+                .toList();
+    }
+
+    /** Fetches a jar, or the node's fix of it, into the store. Returns false if the node has neither. */
     boolean tryFetch(String node, int version, long jar) throws IOException, InterruptedException {
         DeployRequest chunk = ask(node, version, jar, 0);
         while (!chunk.getData().isEmpty()) {
             long offset = store.append(chunk);
             if (offset >= chunk.getSizeBytes()) {
-                return store.complete(chunk.getSha256(), jar != DeployedJars.CONFIGURED)
-                        .is(version, jar);
+                JarStore.Jar fetched = chunk.getFixedMillis() == 0
+                        ? store.complete(chunk.getSha256(), jar != DeployedJars.CONFIGURED)
+                        : store.complete(chunk.getSha256(), new StoredJar.Fix(jar, chunk.getFixedMillis()));
+                return fetched.is(version, jar);
             }
             chunk = ask(node, version, jar, offset);
         }
@@ -106,6 +128,7 @@ public final class JarProtocol {
         var read = Peer.JarRead.newBuilder()
                 .setVersion(version)
                 .setFingerprint(jar)
+                .setAcceptsFix(true)
                 .setOffset(offset);
         try {
             return PeerRequests.ask(network, node, Peer.Request.newBuilder().setJarRead(read))

@@ -119,7 +119,7 @@ public final class VersionChange implements Runnable {
         }
         return builds.stored().isEnabled()
                 ? "it is fetching the deployed jar from the other nodes."
-                : "restart the node with 'deploy: on', or with the deployed jar in 'variants' (a changed jar does not count).";
+                : "restart the node with 'deploy: on', or with the deployed jar in 'variants' (a changed jar needs 'dsfm replace-jar').";
     }
 
     /** The jars that the log would name after an activation. */

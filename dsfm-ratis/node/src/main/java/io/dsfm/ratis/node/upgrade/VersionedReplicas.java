@@ -139,7 +139,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     }
 
     private List<BuildStore> admitted(DeployedJars named) {
-        return builds.stream()
+        return Builds.withoutReplaced(builds, BuildStore::provider).stream()
                 .filter(each -> each.build().equals(onTrial) || Builds.isAdmitted(each.provider(), named))
                 .toList();
     }

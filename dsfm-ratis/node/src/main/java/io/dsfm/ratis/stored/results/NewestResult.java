@@ -1,5 +1,7 @@
 package io.dsfm.ratis.stored.results;
 
+import java.nio.channels.FileChannel;
+import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -21,6 +23,25 @@ public record NewestResult(long sequence, long index) {
             Optional<NewestResult> newest = newestIn(files.get(i));
             if (newest.isPresent()) {
                 return newest;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the record of the newest intact result in a directory, if any. */
+    public static Optional<byte[]> recordIn(Path directory) throws IOException {
+        List<Path> files = DiskLog.files(directory);
+        for (int i = files.size() - 1; i >= 0; i--) {
+            Optional<NewestResult> newest = newestIn(files.get(i));
+            if (newest.isPresent()) {
+                List<byte[]> found = new ArrayList<>();
+                try (FileChannel in = FileChannel.open(files.get(i))) {
+                    FrameCursor frames = FrameCursor.of(in, Segment.firstSequence(files.get(i)));
+                    while (found.isEmpty() && frames.next()) {
+                        frames.read(newest.get().sequence(), found::add);
+                    }
+                }
+                return found.stream().findFirst();
             }
         }
         return Optional.empty();

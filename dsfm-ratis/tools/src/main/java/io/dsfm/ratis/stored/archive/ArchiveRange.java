@@ -214,7 +214,7 @@ public record ArchiveRange(
     /** Leaves out a jar that is damaged or missing. The replay may not need it, or may have its own build. */
     private List<Path> fetchJars(Path temporary) throws IOException {
         List<Path> jars = new ArrayList<>();
-        for (String name : archive.jars().toReplay(snapshot.index(), throughIndex)) {
+        for (String name : archive.jars().withFixes(archive.jars().toReplay(snapshot.index(), throughIndex))) {
             try {
                 jars.add(archive.jars().fetch(name, temporary).file());
             } catch (DamagedBackupException | NoSuchFileException e) {

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.stored.archive;
 
-import io.dsfm.ratis.application.jar.Fingerprint;
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.support.disk.TemporaryDirectory;
@@ -38,7 +37,7 @@ public record ArchivedJars(Archive archive) {
     public record Intact(String name, int version, boolean isDeployed, long fingerprint) {
 
         static Intact of(StoredJar jar) {
-            return new Intact(jar.name(), jar.version(), jar.isDeployed(), Fingerprint.ofContent(jar.file()));
+            return new Intact(jar.name(), jar.version(), jar.isDeployed(), jar.fingerprint());
         }
 
         public boolean is(NeededBuild build) {
@@ -100,6 +99,19 @@ public record ArchivedJars(Archive archive) {
                 .filter(name -> !last.contains(name) && hasOtherBuild(name, last))
                 .forEach(names::remove);
         return names;
+    }
+
+    /** Adds the latest fix of each listed version, which a restore to a moment before that fix may need too. */
+    Set<String> withFixes(Set<String> names) throws IOException {
+        List<StoredJar> fixes = stored().stream()
+                .flatMap(name -> StoredJar.named(Path.of(""), name).stream())
+                .filter(jar -> jar.fix() != null && names.stream().anyMatch(name -> versionOf(name) == jar.version()))
+                .toList();
+        Set<String> all = new TreeSet<>(names);
+        fixes.stream()
+                .filter(fix -> fixes.stream().noneMatch(other -> other.replaces(fix)))
+                .forEach(fix -> all.add(fix.name()));
+        return all;
     }
 
     private static boolean hasOtherBuild(String name, Set<String> names) {

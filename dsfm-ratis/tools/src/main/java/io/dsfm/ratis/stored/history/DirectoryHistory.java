@@ -33,13 +33,22 @@ record DirectoryHistory(StoredData data, Range range, long committedSequence, Cl
     /** Opens a directory as {@link History#open} describes. */
     static History open(Path directory, @Nullable RestorePoint start)
             throws IOException, ConfigException, DamagedDataException {
+        return open(directory, data -> chooseSnapshot(data, start));
+    }
+
+    interface Choice {
+        /** Returns null for the initial state. */
+        @Nullable SnapshotName of(StoredData data) throws IOException, DamagedDataException;
+    }
+
+    static History open(Path directory, Choice start) throws IOException, ConfigException, DamagedDataException {
         StoredData data = StoredData.open(directory);
         try {
             // A node stores only committed results. Without any, the leader's checkpoints are the best evidence.
             long committedSequence = data.streamedSequence() != 0
                     ? data.streamedSequence()
                     : data.log().survey(StoredLog.BEGINNING).releasedSequence();
-            return new DirectoryHistory(data, rangeFrom(data, chooseSnapshot(data, start)), committedSequence, data);
+            return new DirectoryHistory(data, rangeFrom(data, start.of(data)), committedSequence, data);
         } catch (IOException | DamagedDataException | RuntimeException e) {
             data.close();
             throw e;

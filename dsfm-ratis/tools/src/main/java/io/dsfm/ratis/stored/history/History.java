@@ -43,6 +43,12 @@ public interface History extends Closeable {
         return DirectoryHistory.open(path, start);
     }
 
+    /** Opens a data directory at one of its {@link StoredData#startingPoints}. */
+    static History open(Path directory, @Nullable SnapshotName start)
+            throws IOException, ConfigException, DamagedDataException {
+        return DirectoryHistory.open(directory, data -> start);
+    }
+
     /** Returns the history in a backup, whose jars the caller has unpacked into {@code directory}. It closes nothing. */
     static History of(BackupReader backup, Path directory) {
         return new BackupHistory(backup, directory, () -> {});

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.stored.replay;
 
+import io.dsfm.ratis.application.jar.Builds;
+import java.util.function.Function;
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.machine.ExecutionException;
@@ -42,6 +44,7 @@ public final class GroupReplay implements AutoCloseable {
     private final Replica replica;
     private final ReleasedResultsCheck check;
     private final ReplayEngine engine;
+    private final ReplayWatch watch = ReplayWatch.current();
     private @Nullable CoveringState laterState;
     private long startSequence;
 
@@ -49,17 +52,39 @@ public final class GroupReplay implements AutoCloseable {
     public GroupReplay(
             History history, List<StateMachineProvider> builds, RestorePoint until, ReplayEngine.Extent extent) {
         this.history = history;
-        versions = new ProviderVersions(builds);
-        replica = versions.replica(
-                history.identity().specificationVersion(), ReplayEngine.OUTPUT_BYTES_MAX, new KeyFile());
+        versions = new ProviderVersions(Builds.withoutReplaced(builds, Function.identity()));
+        replica = createReplica();
         replica.digests(new ReplayDigests());
         check = new ReleasedResultsCheck(replica);
         engine = new ReplayEngine(history, until, extent);
     }
 
+    private Replica createReplica() {
+        KeyFile keys = new KeyFile();
+        watch.enter();
+        try {
+            return versions.replica(history.identity().specificationVersion(), ReplayEngine.OUTPUT_BYTES_MAX, keys);
+        } finally {
+            watch.leave();
+        }
+    }
+
+    /** Says whether another build of a deployed version must leave it to the deployed jar, as on a node. Call it first. */
+    public GroupReplay preferDeployed(boolean isPreferred) {
+        versions.preferDeployed(isPreferred);
+        return this;
+    }
+
     /** Restores the history's snapshot, if it has one. */
     public void restoreSnapshot() throws IOException {
-        history.readSnapshot(replica::restoreSnapshot);
+        history.readSnapshot((version, in) -> {
+            watch.enter();
+            try {
+                replica.restoreSnapshot(version, watch.excluding(in));
+            } finally {
+                watch.leave();
+            }
+        });
         startSequence = replica.sequence();
     }
 

@@ -21,6 +21,9 @@ public final class LimitFailures {
     /** The system property with the last sequence up to which the operator accepts unconfirmed failures. */
     public static final String ACCEPT_PROPERTY = "dsfm.accept-failures-through";
 
+    /** Starts the advice after a lack of memory. */
+    public static final String OUT_OF_MEMORY = "this JVM ran out of memory";
+
     private static final int CAUSES_MAX = 64;
 
     /** Descriptions by sequence. Only the failures since the last checkpoint are kept. */
@@ -37,7 +40,7 @@ public final class LimitFailures {
                 .filter(cause -> cause instanceof OutOfMemoryError || isOverflow(cause))
                 .findFirst()
                 .map(cause -> cause instanceof OutOfMemoryError
-                        ? "this JVM ran out of memory, so retry with more heap (-Xmx in DSFM_JAVA_OPTS)"
+                        ? OUT_OF_MEMORY + ", so retry with more heap (-Xmx in DSFM_JAVA_OPTS)"
                         : "this JVM ran out of stack, so retry with a larger stack (-Xss in DSFM_JAVA_OPTS)");
     }
 

@@ -11,7 +11,7 @@ public final class MismatchException extends RuntimeException {
     private final boolean isOfState;
     private final @Nullable String suspect;
 
-    MismatchException(long sequence, @Nullable String suspect) {
+    public MismatchException(long sequence, @Nullable String suspect) {
         this(sequence, suspect, false);
     }
 

@@ -55,6 +55,7 @@ public final class ReplayEngine {
     private final RestorePoint until;
     private final Extent extent;
     private final List<Lane> lanes = new ArrayList<>();
+    private final ReplayWatch watch = ReplayWatch.current();
     private long omittedChanges;
     /** The latest time of an entry that was read, whether or not it was executed. */
     private long readNanos;
@@ -185,10 +186,13 @@ public final class ReplayEngine {
         listeners.forEach(listener -> listener.beforeEntry(entry));
         CheckpointMismatch mismatch;
         try {
+            watch.enter();
             mismatch = lane.replica().execute(entry, until.sequence(), outcome -> deliver(outcome, listeners));
         } catch (ExecutionException e) {
             listeners.forEach(listener -> listener.onFailure(e));
             return;
+        } finally {
+            watch.leave();
         }
         if (mismatch != null) {
             listeners.forEach(listener -> listener.onMismatch(mismatch));
@@ -198,7 +202,8 @@ public final class ReplayEngine {
         }
     }
 
-    private static void deliver(Outcome outcome, List<EntryListener> listeners) {
+    private void deliver(Outcome outcome, List<EntryListener> listeners) {
+        watch.enter();
         for (int i = 0; i < listeners.size(); i++) { // no iterator, since this runs for every input
             listeners.get(i).onOutcome(outcome);
         }

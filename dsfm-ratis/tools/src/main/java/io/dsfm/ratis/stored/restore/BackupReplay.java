@@ -53,6 +53,12 @@ final class BackupReplay implements AutoCloseable {
         this.replica = group.replica();
     }
 
+    /** See {@link GroupReplay#preferDeployed}. */
+    BackupReplay preferDeployed(boolean isPreferred) {
+        group.preferDeployed(isPreferred);
+        return this;
+    }
+
     /**
      * Replays the backup. Call {@link #requireConfirmed} before publishing the state.
      *

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.restore;
 
+import io.dsfm.ratis.application.jar.FixedJar;
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.application.jar.VariantJar;
@@ -70,6 +71,7 @@ public final class Restore {
     private final RestorePoint until;
     private List<StateMachineProvider> variants = List.of();
     private @Nullable StateComparison comparison;
+    private JarFallback fallback = JarFallback.ofPipe();
     private boolean isStateChecked;
 
     /**
@@ -101,6 +103,12 @@ public final class Restore {
     /** Lets those variants replay the backup too, if it has no digest of the restored state. */
     public Restore rereading(Callable<InputStream> source) {
         comparison = new StateComparison(source, until, config.arbiter().stall());
+        return this;
+    }
+
+    /** Says which jar runs a deployed version. */
+    public Restore choosingJars(JarFallback jars) {
+        fallback = jars;
         return this;
     }
 
@@ -139,20 +147,28 @@ public final class Restore {
         try (TemporaryDirectory temporary = TemporaryDirectory.create("jars");
                 RestoredDirectory directory = RestoredDirectory.begin(config)) {
             Path jars = config.network().deploy() ? config.dataDirectory() : temporary.path();
-            Written written = replayAndWrite(backup, name, jars, directory.path());
-            WrittenSnapshot snapshot = written.snapshot();
-            List<StateMachineProvider> readers = readersOf(snapshot, jars);
-            snapshot.requireRestores(readers, config.arbiter().stall());
-            isStateChecked = isStateChecked || isConfirmedBy(readers, written, jars);
-            directory.finish(snapshot.identity().specificationVersion());
+            List<StateMachineProvider> builds = unpack(backup, jars);
+            Written written = fallback.replay(jars, () -> writeAndCheck(backup, name, jars, builds));
+            directory.finish(written.snapshot().identity().specificationVersion());
             return written.restored();
         }
     }
 
+    private Written writeAndCheck(BackupReader backup, Path name, Path jars, List<StateMachineProvider> builds)
+            throws IOException, DamagedDataException, RestoreException {
+        Written written = replayAndWrite(backup, name, jars, builds);
+        List<StateMachineProvider> readers = readersOf(written.snapshot(), jars);
+        written.snapshot().requireRestores(readers, config.arbiter().stall());
+        isStateChecked = isStateChecked || isConfirmedBy(readers, written, jars);
+        return written;
+    }
+
     /** The replayed state is garbage afterwards, so that the trial needs no more memory. */
-    private Written replayAndWrite(BackupReader backup, Path name, Path jars, Path directory)
-            throws IOException, ConfigException, DamagedDataException, RestoreException {
-        try (BackupReplay replay = replay(backup, jars)) {
+    private Written replayAndWrite(BackupReader backup, Path name, Path jars, List<StateMachineProvider> builds)
+            throws IOException, DamagedDataException, RestoreException {
+        Path directory = config.dataDirectory();
+        boolean prefersDeployed = fallback.prefersDeployed(jars);
+        try (BackupReplay replay = new BackupReplay(backup, jars, builds, until).preferDeployed(prefersDeployed)) {
             Replica replica;
             try (CallKeeper calls = new CallKeeper(directory)) {
                 replica = replay.run(calls);
@@ -234,24 +250,29 @@ public final class Restore {
     /** Replays a whole backup on its own jars, or else on the given builds, and writes nothing. */
     public static Restored dryRun(InputStream stream, List<StateMachineProvider> installed)
             throws IOException, RestoreException {
-        return dryRun(stream, installed, OptionalLong.empty());
+        return dryRun(stream, installed, OptionalLong.empty(), JarFallback.none());
     }
 
     /** Like {@link #dryRun(InputStream, List)}. Reaching the digest of the group's own state confirms every result. */
-    public static Restored dryRun(InputStream stream, List<StateMachineProvider> installed, OptionalLong groupDigest)
+    public static Restored dryRun(InputStream stream, List<StateMachineProvider> installed, OptionalLong groupDigest, JarFallback fallback)
             throws IOException, RestoreException {
         BackupReader backup = new BackupReader(stream);
         try (TemporaryDirectory jars = TemporaryDirectory.create("jars")) {
             Path temporary = jars.path();
             backup.jars(temporary.resolve(StoredJar.FOLDER));
+            fallback.storeIn(temporary);
             List<StateMachineProvider> builds = builds(History.of(backup, temporary), installed);
-            try (BackupReplay replay = new BackupReplay(backup, temporary, builds, RestorePoint.END)) {
+            return fallback.replay(temporary, () -> {
+            try (BackupReplay replay = new BackupReplay(backup, temporary, builds, RestorePoint.END).preferDeployed(true)) {
                 Restored replayed = describe(backup, replay.run(new EntryListener() {}), 0);
                 if (!groupDigest.equals(OptionalLong.of(replayed.digest()))) {
                     replay.requireConfirmed("");
                 }
                 return replayed;
             }
+            });
+        } catch (DamagedDataException e) {
+            throw new IllegalStateException("only a data directory reports damage in this way", e);
         }
     }
 
@@ -260,24 +281,30 @@ public final class Restore {
      *
      * @return a description of what was restored
      */
-    public static String trySnapshot(Path directory, List<StateMachineProvider> installed)
+    public static String trySnapshot(Path directory, List<StateMachineProvider> installed, JarFallback fallback)
             throws IOException, ConfigException, DamagedDataException, RestoreException {
         try (History history = History.open(directory.toString(), RestorePoint.END, RestorePoint.END)) {
             if (!history.hasSnapshot()) {
                 return "nothing, because there is no usable snapshot";
             }
-            try (GroupReplay replay = new GroupReplay(
-                    history, builds(history, installed), RestorePoint.END, ReplayEngine.Extent.COMMITTED)) {
-                try {
-                    replay.restoreSnapshot();
-                } catch (FileSystemException e) {
-                    throw e; // a running node may have deleted the file
-                } catch (IOException | RuntimeException | Error e) {
-                    throw RestoreException.ofSnapshot(
-                            replay.build(), "the newest snapshot in " + directory, history.snapshotBytes(), e);
-                }
+            List<StateMachineProvider> builds = fallback.withoutReplaced(builds(history, installed));
+            return fallback.replay(directory, () -> {
+            try (GroupReplay replay = new GroupReplay(history, builds, RestorePoint.END, ReplayEngine.Extent.COMMITTED)) {
+                restoreSnapshot(replay.preferDeployed(true), history, "the newest snapshot in " + directory);
                 return "the newest snapshot, variant=" + replay.build().variant() + ", " + replay.position();
             }
+            });
+        }
+    }
+
+    /** Restores the snapshot of a data directory. Messages call it {@code name}. */
+    static void restoreSnapshot(GroupReplay replay, History history, String name) throws IOException, RestoreException {
+        try {
+            replay.restoreSnapshot();
+        } catch (FileSystemException e) {
+            throw e; // a running node may have deleted the file
+        } catch (IOException | RuntimeException | Error e) {
+            throw RestoreException.ofSnapshot(replay.build(), name, history.snapshotBytes(), e);
         }
     }
 
@@ -327,12 +354,16 @@ public final class Restore {
         return new DamagedDataException(name, String.valueOf(failure.getMessage()), "use another backup" + part);
     }
 
-    /** Unpacks the backup's jars into a directory, and prepares the replay. */
-    private BackupReplay replay(BackupReader backup, Path directory) throws IOException, ConfigException {
+    /** Unpacks the backup's jars into a directory, and returns the builds for the replay. */
+    private List<StateMachineProvider> unpack(BackupReader backup, Path directory) throws IOException, ConfigException, RestoreException {
         Path folder = directory.resolve(StoredJar.FOLDER);
         for (String jar : backup.jars(folder)) {
             DurableFile.force(folder.resolve(jar));
             DurableFile.force(folder);
+        }
+        fallback.storeIn(directory);
+        if (!config.network().deploy()) {
+            keepFixes(directory);
         }
         for (StoredJar jar : StoredJar.in(directory)) {
             // Without deployment, a jar runs only to bridge a version that the configuration lacks.
@@ -343,7 +374,16 @@ public final class Restore {
         }
         List<StateMachineProvider> builds = buildsOf(provider.variant(), configured, directory);
         requireCompatible(backup.header().origin(), builds);
-        return new BackupReplay(backup, directory, builds, until);
+        return builds;
+    }
+
+    /** A node without deployment needs a fix as the record that its configured copy may run. */
+    private void keepFixes(Path unpacked) throws IOException {
+        for (StoredJar jar : StoredJar.inUse(unpacked)) {
+            if (jar.fix() != null) {
+                new FixedJar(jar.file(), jar.version()).storeIn(config.dataDirectory(), jar.fingerprint());
+            }
+        }
     }
 
     private static boolean executes(List<StateMachineProvider> builds, int version) {

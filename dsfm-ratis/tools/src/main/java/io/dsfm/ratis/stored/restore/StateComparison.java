@@ -93,7 +93,7 @@ record StateComparison(Callable<InputStream> source, RestorePoint until, Duratio
                 TemporaryDirectory jars = TemporaryDirectory.create("jars")) {
             BackupReader backup = new BackupReader(in);
             backup.jars(jars.path().resolve(StoredJar.FOLDER));
-            try (BackupReplay replay = new BackupReplay(backup, jars.path(), builds, until)) {
+            try (BackupReplay replay = new BackupReplay(backup, jars.path(), builds, until).preferDeployed(true)) {
                 long digest = replay.run(new EntryListener() {}).resultDigest();
                 replay.requireConfirmed("--until");
                 return digest;

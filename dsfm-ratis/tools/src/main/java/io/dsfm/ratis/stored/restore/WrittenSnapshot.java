@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.restore;
 
+import io.dsfm.ratis.stored.replay.ReplayWatch;
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.core.base.machine.RestoreFailure;
 import io.dsfm.ratis.core.base.machine.VersionException;
@@ -97,16 +98,22 @@ record WrittenSnapshot(Path file, SnapshotFile.Identity identity, StateMachinePr
     private Optional<Throwable> refusalOf(StateMachineProvider reader, Runnable onRead) {
         Replica replica = new ProviderVersions(List.of(reader))
                 .replica(identity.specificationVersion(), ReplayEngine.OUTPUT_BYTES_MAX, new KeyFile());
+        ReplayWatch watch = ReplayWatch.current();
         try (replica) {
             SnapshotFile.read(
                     file,
                     identity,
-                    (version, in) -> replica.restoreSnapshot(version, new WatchedInput(in, bytes -> onRead.run())));
+                    (version, in) -> {
+                        watch.enter();
+                        replica.restoreSnapshot(version, watch.excluding(new WatchedInput(in, bytes -> onRead.run())));
+                    });
             return Optional.empty();
         } catch (VersionException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
             return Optional.of(e);
+        } finally {
+            watch.leave();
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.stored.verify;
 
+import io.dsfm.ratis.stored.restore.JarFallback;
+import java.time.Duration;
 import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.core.base.log.EntryMark;
 import io.dsfm.ratis.core.base.log.Input;
@@ -335,11 +337,12 @@ public final class ArchiveCheck {
     }
 
     private Restore.Restored replay(ArchiveRange range, OptionalLong groupDigest) throws IOException, RestoreException {
-        return VariantFallback.run(Objects.requireNonNull(builds), left -> {
+        List<StateMachineProvider> installed = Objects.requireNonNull(builds);
+        return JarFallback.run(installed, Duration.ZERO, jars -> VariantFallback.run(installed, left -> {
             try (InputStream backup = range.open()) {
-                return Restore.dryRun(backup, left, groupDigest);
+                return Restore.dryRun(backup, left, groupDigest, jars);
             }
-        });
+        }));
     }
 
     private interface Check {
