@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.cli.recovery.ReplaceJarCommand;
 import io.dsfm.ratis.cli.call.QueryCommand;
 import io.dsfm.ratis.cli.call.SubmitCommand;
 import io.dsfm.ratis.cli.call.TailCommand;
@@ -27,6 +26,7 @@ import io.dsfm.ratis.cli.recovery.ArchiveCommand;
 import io.dsfm.ratis.cli.recovery.BackupCommand;
 import io.dsfm.ratis.cli.recovery.ForceRecoveryCommand;
 import io.dsfm.ratis.cli.recovery.RecoverCommand;
+import io.dsfm.ratis.cli.recovery.ReplaceJarCommand;
 import io.dsfm.ratis.cli.recovery.RestoreCommand;
 import io.dsfm.ratis.cli.recovery.VerifyCommand;
 import io.dsfm.ratis.cli.upgrade.ActivateCommand;

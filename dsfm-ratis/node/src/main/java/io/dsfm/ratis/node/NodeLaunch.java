@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.core.race.ReleasePolicy;
-import io.dsfm.ratis.node.upgrade.StartWatch;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.race.ReleasePolicy;
 import io.dsfm.ratis.node.preflight.VariantCheck;
+import io.dsfm.ratis.node.upgrade.StartWatch;
 
 /** Launches a node whose variants a command has already loaded. Loading a jar again would repeat its static initializers. */
 public final class NodeLaunch {
@@ -25,6 +25,7 @@ public final class NodeLaunch {
                 parts.execution(),
                 parts.storage().store(),
                 parts.snapshotParts().loader().outcome(),
-                ReleasePolicy.instancesNeeded(ReleasePolicy.parse(node.config().arbiter().policy())));
+                ReleasePolicy.instancesNeeded(
+                        ReleasePolicy.parse(node.config().arbiter().policy())));
     }
 }

@@ -566,7 +566,7 @@ public final class TestGroup implements AutoCloseable {
     }
 
     /** Waits until {@code condition} holds. */
-    static void eventually(String what, BooleanSupplier condition) {
+    public static void eventually(String what, BooleanSupplier condition) {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadlineNanos) {

@@ -41,11 +41,15 @@ record FixingStart(NodeConfig config, boolean joins, VariantCheck.Chosen chosen)
                 fix.get().file());
         Duration timeout = FixedJar.timeout(config.arbiter().stall(), chosen.all());
         StartWatch.Outcome outcome = NodeLaunch.watch(node)
-                .await(timeout, () -> isStopped.getAsBoolean() || node.termination().isDone());
+                .await(
+                        timeout,
+                        () -> isStopped.getAsBoolean() || node.termination().isDone());
         if (outcome == StartWatch.Outcome.STARTED) {
             return node;
         }
-        LOG.warn("restarting the node to try the configured jar, because the start has failed: file={}", fix.get().file());
+        LOG.warn(
+                "restarting the node to try the configured jar, because the start has failed: file={}",
+                fix.get().file());
         node.close();
         tryInstall(fix.get(), outcome == StartWatch.Outcome.HUNG);
         return NodeLaunch.launch(config, joins, chosen);

@@ -63,19 +63,22 @@ public final class ReplaceJarCommand extends DsfmCommand {
             print(config.node() + " already has this jar as version " + fix.version());
             return ExitCode.OK.code();
         }
-        print(file + " reproduces the log of " + config.node() + ": afterSequence=" + checked.get().afterSequence()
-                + ", lastSequence=" + checked.get().lastSequence());
+        print(file + " reproduces the log of " + config.node() + ": afterSequence="
+                + checked.get().afterSequence() + ", lastSequence="
+                + checked.get().lastSequence());
         print("It replaces the deployed jar of version " + fix.version() + " when " + config.node()
                 + " next starts. Repeat this on every node.");
         if (!config.network().deploy()) {
-            print("Without 'deploy: on', a node runs no stored jar, so also put this jar in 'variants' or DSFM_CLASSPATH.");
+            print(
+                    "Without 'deploy: on', a node runs no stored jar, so also put this jar in 'variants' or DSFM_CLASSPATH.");
         }
         return ExitCode.OK.code();
     }
 
     static FixedJar open(Path file, NodeConfig config) throws CommandException {
         try {
-            return FixedJar.open(file, config.application(), config.fullInstances().get(0).variant());
+            return FixedJar.open(
+                    file, config.application(), config.fullInstances().get(0).variant());
         } catch (IOException e) {
             throw CommandException.usage(String.valueOf(e.getMessage()), e);
         }

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli.recovery;
 
-import io.dsfm.ratis.stored.restore.JarFallback;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ByteProgress;
@@ -15,6 +14,7 @@ import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.archive.ArchiveRange;
 import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.restore.JarFallback;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.Restore.Restored;
 import io.dsfm.ratis.stored.restore.RestoreException;
@@ -79,7 +79,8 @@ public final class RestoreCommand extends DsfmCommand {
     @Option(
             names = "--replace-jar",
             paramLabel = "JAR",
-            description = "A fixed build that replaces the deployed jar of its version, in the replay and in the new group.")
+            description =
+                    "A fixed build that replaces the deployed jar of its version, in the replay and in the new group.")
     private @Nullable Path fixedJar;
 
     @Override
@@ -141,7 +142,8 @@ public final class RestoreCommand extends DsfmCommand {
     private Outcome restoreFrom(
             Callable<InputStream> source, boolean isRereadable, NodeConfig config, VariantCheck.Chosen chosen)
             throws Exception {
-        JarFallback.Attempt<Outcome, Exception> attempt = jars -> restoreWith(jars, source, isRereadable, config, chosen);
+        JarFallback.Attempt<Outcome, Exception> attempt =
+                jars -> restoreWith(jars, source, isRereadable, config, chosen);
         if (fixedJar != null) {
             return attempt.run(JarFallback.replacingWith(ReplaceJarCommand.open(fixedJar, config)));
         }
@@ -151,11 +153,16 @@ public final class RestoreCommand extends DsfmCommand {
     }
 
     private Outcome restoreWith(
-            JarFallback jars, Callable<InputStream> source, boolean isRereadable, NodeConfig config, VariantCheck.Chosen chosen)
+            JarFallback jars,
+            Callable<InputStream> source,
+            boolean isRereadable,
+            NodeConfig config,
+            VariantCheck.Chosen chosen)
             throws Exception {
         return VariantFallback.run(isRereadable ? chosen.full() : chosen.full().subList(0, 1), variants -> {
             Restore restore = new Restore(config, configFile.toString(), variants.get(0), chosen.shadows(), until)
-                    .checkingWith(chosen.full()).choosingJars(jars);
+                    .checkingWith(chosen.full())
+                    .choosingJars(jars);
             if (isRereadable) {
                 restore.rereading(() -> new BufferedInputStream(source.call(), BUFFER_BYTES));
             }

@@ -1,8 +1,5 @@
 package io.dsfm.ratis.cli.recovery;
 
-import io.dsfm.ratis.stored.restore.JarFallback;
-import java.util.OptionalLong;
-import java.time.Duration;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ByteProgress;
@@ -12,6 +9,7 @@ import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
+import io.dsfm.ratis.stored.restore.JarFallback;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.RestoreException;
 import io.dsfm.ratis.stored.restore.VariantFallback;
@@ -28,7 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -107,23 +107,29 @@ public final class VerifyCommand extends DsfmCommand {
     private String replay(Path local) throws Exception {
         List<StateMachineProvider> installed = StateMachineCatalog.load().providers();
         try {
-            return JarFallback.run(installed, Duration.ZERO, jars -> VariantFallback.run(
+            return JarFallback.run(
                     installed,
-                    builds -> Files.isDirectory(local)
-                            ? "restored: " + Restore.trySnapshot(local, builds, jars) + "; 'dsfm replay' executes the log"
-                            : "replayed: to sequence " + replayBackup(local, builds, jars)));
+                    Duration.ZERO,
+                    jars -> VariantFallback.run(
+                            installed,
+                            builds -> Files.isDirectory(local)
+                                    ? "restored: " + Restore.trySnapshot(local, builds, jars)
+                                            + "; 'dsfm replay' executes the log"
+                                    : "replayed: to sequence " + replayBackup(local, builds, jars)));
         } catch (IOException e) {
             throw unreadable(e);
         }
     }
 
-    private long replayBackup(Path file, List<StateMachineProvider> installed, JarFallback jars) throws IOException, RestoreException {
+    private long replayBackup(Path file, List<StateMachineProvider> installed, JarFallback jars)
+            throws IOException, RestoreException {
         if (Files.isRegularFile(file)) { // a pipe cannot be read again
             try (InputStream backup = new BufferedInputStream(Files.newInputStream(file))) {
                 backup.mark(BackupReader.MARK_BYTES);
                 if (BackupReader.isBackup(backup)) {
                     backup.reset();
-                    return Restore.dryRun(backup, installed, OptionalLong.empty(), jars).sequence();
+                    return Restore.dryRun(backup, installed, OptionalLong.empty(), jars)
+                            .sequence();
                 }
             }
         }

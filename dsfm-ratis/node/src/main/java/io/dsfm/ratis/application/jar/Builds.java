@@ -1,6 +1,5 @@
 package io.dsfm.ratis.application.jar;
 
-import java.util.function.Predicate;
 import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.statemachine.StateMachine;
@@ -10,6 +9,7 @@ import java.io.InputStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +64,8 @@ public final class Builds {
         long jar = jars.jarOf(build.specificationVersion());
         return jar == DeployedJars.CONFIGURED
                 ? !VariantJar.isDeployed(build)
-                : VariantJar.replacedJar(build) == jar || Fingerprint.ofContents(build).containsValue(jar);
+                : VariantJar.replacedJar(build) == jar
+                        || Fingerprint.ofContents(build).containsValue(jar);
     }
 
     /** Leaves out the builds that a fix among them replaces, such as a configured copy of the deployed jar. */
@@ -74,7 +75,8 @@ public final class Builds {
                 .filter(jar -> jar != 0)
                 .toList();
         Predicate<StateMachineProvider> isReplaced = build -> VariantJar.replacedJar(build) == 0
-                && replaced.stream().anyMatch(jar -> Fingerprint.ofContents(build).containsValue(jar));
+                && replaced.stream()
+                        .anyMatch(jar -> Fingerprint.ofContents(build).containsValue(jar));
         return builds.stream()
                 .filter(build -> !isReplaced.test(providerOf.apply(build)))
                 .toList();

@@ -1,8 +1,5 @@
 package io.dsfm.ratis.application.jar;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
-import java.time.Duration;
 import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -11,9 +8,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A jar that may replace the deployed jar of its version. The log keeps naming the deployed jar, so a node replaces it alone, even
@@ -26,7 +26,9 @@ public record FixedJar(Path file, int version) {
 
     /** Returns for how long a deployed jar must make no progress to count as hung. */
     public static Duration timeout(Duration stall, List<StateMachineProvider> builds) {
-        return Stream.concat(Stream.of(TIMEOUT_MIN, stall), builds.stream().map(build -> build.callTimeLimit().multipliedBy(2)))
+        return Stream.concat(
+                        Stream.of(TIMEOUT_MIN, stall),
+                        builds.stream().map(build -> build.callTimeLimit().multipliedBy(2)))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }
@@ -54,7 +56,9 @@ public record FixedJar(Path file, int version) {
                 }
                 List<Path> files = Fingerprint.files(build).toList();
                 long content = files.size() == 1 ? Fingerprint.ofContent(files.get(0)) : 0;
-                if (content != 0 && content != stored.fingerprint() && content != Fingerprint.ofContent(stored.file())) {
+                if (content != 0
+                        && content != stored.fingerprint()
+                        && content != Fingerprint.ofContent(stored.file())) {
                     return Optional.of(new FixedJar(files.get(0), stored.version()));
                 }
             }
@@ -68,7 +72,8 @@ public record FixedJar(Path file, int version) {
             for (StoredJar stored : StoredJar.inUse(dataDirectory)) {
                 long content = stored.fix() == null ? 0 : Fingerprint.ofContent(stored.file());
                 configured.stream()
-                        .filter(build -> content != 0 && Fingerprint.ofContents(build).containsValue(content))
+                        .filter(build ->
+                                content != 0 && Fingerprint.ofContents(build).containsValue(content))
                         .forEach(build -> VariantJar.markAsFix(build, stored.fingerprint()));
             }
         } catch (IOException e) {
@@ -87,8 +92,8 @@ public record FixedJar(Path file, int version) {
             JarStore.requireRoom(folder, Files.size(file));
             Files.copy(file, partial);
             DurableFile.force(partial);
-            StoredJar stored =
-                    StoredJar.of(dataDirectory, version, new StoredJar.Fix(replaced, millis), StoredJar.sha256(partial));
+            StoredJar stored = StoredJar.of(
+                    dataDirectory, version, new StoredJar.Fix(replaced, millis), StoredJar.sha256(partial));
             Files.move(partial, stored.file(), StandardCopyOption.ATOMIC_MOVE);
             DurableFile.force(folder);
             DurableFile.force(dataDirectory);

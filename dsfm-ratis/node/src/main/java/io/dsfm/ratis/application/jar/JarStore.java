@@ -1,7 +1,5 @@
 package io.dsfm.ratis.application.jar;
 
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.InstanceProfile;
@@ -30,6 +28,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -199,7 +199,8 @@ public final class JarStore {
         return complete(sha256, true, fix, false);
     }
 
-    private Jar complete(String sha256, boolean isDeployed, StoredJar.@Nullable Fix fix, boolean isProven) throws IOException, InterruptedException {
+    private Jar complete(String sha256, boolean isDeployed, StoredJar.@Nullable Fix fix, boolean isProven)
+            throws IOException, InterruptedException {
         Path partial = partial(sha256);
         Path loaded = folder.resolve(secondNamePrefix(sha256, isDeployed) + UUID.randomUUID() + LOADED);
         Jar added = null;
@@ -215,7 +216,9 @@ public final class JarStore {
             if (same.isPresent()) {
                 return same.get();
             }
-            StoredJar file = fix == null ? StoredJar.of(config.dataDirectory(), version, isDeployed, sha256) : StoredJar.of(config.dataDirectory(), version, fix, sha256);
+            StoredJar file = fix == null
+                    ? StoredJar.of(config.dataDirectory(), version, isDeployed, sha256)
+                    : StoredJar.of(config.dataDirectory(), version, fix, sha256);
             DurableFile.force(partial);
             Files.move(partial, file.file(), StandardCopyOption.ATOMIC_MOVE);
             DurableFile.force(folder);
@@ -319,8 +322,7 @@ public final class JarStore {
         String name = "v" + file.version() + (fix == null ? "" : "-fixed");
         List<Build> builds = new ArrayList<>();
         for (InstanceProfile own : config.fullInstances()) {
-            InstanceProfile profile =
-                    own.from(file.file()).named(own.name().isEmpty() ? name : own.name());
+            InstanceProfile profile = own.from(file.file()).named(own.name().isEmpty() ? name : own.name());
             builds.add(new Build(profile, providers.get(builds.size())));
         }
         Jar jar = new Jar(file, file.fingerprint(), builds);

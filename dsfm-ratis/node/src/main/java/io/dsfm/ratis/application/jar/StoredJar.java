@@ -1,6 +1,5 @@
 package io.dsfm.ratis.application.jar;
 
-import org.jspecify.annotations.Nullable;
 import io.dsfm.ratis.core.base.log.Sha256;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -25,7 +25,12 @@ import org.slf4j.LoggerFactory;
  * @param isDeployed false for the node's copy of its configured jar
  * @param fix null unless it is a {@link FixedJar}, which counts as deployed
  */
-public record StoredJar(Path file, int version, boolean isDeployed, String sha256, @Nullable Fix fix) {
+public record StoredJar(
+        Path file,
+        int version,
+        boolean isDeployed,
+        String sha256,
+        @Nullable Fix fix) {
 
     public static final String FOLDER = "jars";
 

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node.preflight;
 
-import java.util.stream.Stream;
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.application.jar.Variants;
@@ -27,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the application and variants named in a configuration to their providers. */

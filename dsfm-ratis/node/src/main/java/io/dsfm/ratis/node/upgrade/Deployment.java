@@ -261,8 +261,9 @@ public final class Deployment {
             throw new IOException("the node is still restoring its state; try again when it is ready");
         }
         boolean isKnown = hasRun(version) || builds.shadows().stream().anyMatch(shadow -> shadow.version() == version);
-        boolean isSame = jar.is(version, builds.jars().jarOf(version)) || builds.providers(version).stream()
-                .anyMatch(build -> Fingerprint.ofContents(build).containsValue(jar.fingerprint()));
+        boolean isSame = jar.is(version, builds.jars().jarOf(version))
+                || builds.providers(version).stream()
+                        .anyMatch(build -> Fingerprint.ofContents(build).containsValue(jar.fingerprint()));
         if (isKnown && !isSame) {
             throw needsHigherVersion("the group already knows version " + version + " with a different jar", version);
         }
@@ -273,7 +274,9 @@ public final class Deployment {
 
     private IOException needsHigherVersion(String problem, int version) {
         int highest = builds.jars().versions().keySet().stream().reduce(Math.max(version, version()), Math::max);
-        return new IOException(problem + "; raise 'version' to " + (highest + 1) + " and build again. A fix of a deployed version that changes no earlier result can use 'dsfm replace-jar' instead");
+        return new IOException(
+                problem + "; raise 'version' to " + (highest + 1)
+                        + " and build again. A fix of a deployed version that changes no earlier result can use 'dsfm replace-jar' instead");
     }
 
     private void stage(@Nullable Staged next) throws IOException, InterruptedException {

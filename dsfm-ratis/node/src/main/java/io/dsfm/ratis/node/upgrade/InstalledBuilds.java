@@ -1,10 +1,9 @@
 package io.dsfm.ratis.node.upgrade;
 
-import io.dsfm.ratis.application.jar.FixedJar;
-import java.util.HexFormat;
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.BuildIdentity;
 import io.dsfm.ratis.application.jar.Builds;
+import io.dsfm.ratis.application.jar.FixedJar;
 import io.dsfm.ratis.application.jar.JarStore;
 import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.config.InstanceProfile;
@@ -18,6 +17,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,9 +122,12 @@ public final class InstalledBuilds {
     /** Identifies the instances and their builds of a version. A deployed jar needs no identity, because the log names it, but its fix does. */
     public long identityOf(int executed) {
         return stored.all().stream()
-                .filter(jar -> jar.file().fix() != null && Builds.executes(jar.builds().get(0).provider(), executed))
+                .filter(jar -> jar.file().fix() != null
+                        && Builds.executes(jar.builds().get(0).provider(), executed))
                 .mapToLong(jar -> HexFormat.fromHexDigitsToLong(jar.file().sha256(), 0, 16))
-                .reduce(Digest64.append(profilesIdentity, orderedIdentities.getOrDefault(executed, 0L)), Digest64::append);
+                .reduce(
+                        Digest64.append(profilesIdentity, orderedIdentities.getOrDefault(executed, 0L)),
+                        Digest64::append);
     }
 
     public JarStore stored() {

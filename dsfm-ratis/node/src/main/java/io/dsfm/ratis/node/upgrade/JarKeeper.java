@@ -147,7 +147,9 @@ public final class JarKeeper {
         if (store.find(version, jar).isPresent()) {
             return;
         }
-        List<String> nodes = peers.connected().stream().filter(node -> !failedNanos.containsKey(node)).toList();
+        List<String> nodes = peers.connected().stream()
+                .filter(node -> !failedNanos.containsKey(node))
+                .toList();
         for (String node : peers.byLatestFix(nodes, version, jar)) {
             try {
                 boolean isFetched = peers.tryFetch(node, version, jar);

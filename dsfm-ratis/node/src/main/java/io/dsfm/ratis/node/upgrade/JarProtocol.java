@@ -1,8 +1,5 @@
 package io.dsfm.ratis.node.upgrade;
 
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.application.jar.JarStore;
 import io.dsfm.ratis.application.jar.StoredJar;
@@ -19,7 +16,10 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;

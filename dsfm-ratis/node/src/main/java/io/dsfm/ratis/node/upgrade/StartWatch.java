@@ -42,8 +42,12 @@ public record StartWatch(
         Headway headway = new Headway();
         while (!isStopping.getAsBoolean()) {
             boolean isRestored = restored.isDone();
-            long healthy = instances.stream().filter(each -> !has(each, Fault.Kind.THREW)).count();
-            if (restored.isCompletedExceptionally() || snapshots.isLatestRefused() && !snapshots.isLatestDamaged() || healthy < instancesNeeded) {
+            long healthy = instances.stream()
+                    .filter(each -> !has(each, Fault.Kind.THREW))
+                    .count();
+            if (restored.isCompletedExceptionally()
+                    || snapshots.isLatestRefused() && !snapshots.isLatestDamaged()
+                    || healthy < instancesNeeded) {
                 return Outcome.FAILED;
             }
             long lastIndex = Math.min(endIndex, execution.feed().lastIndex());
@@ -55,7 +59,9 @@ public record StartWatch(
             }
             // Only the highest counts, because an instance that is rebuilt again and again gets nowhere.
             long steps = instances.stream()
-                    .mapToLong(each -> isRestored ? each.progress().sequence() + each.progress().index() : each.taskSteps())
+                    .mapToLong(each -> isRestored
+                            ? each.progress().sequence() + each.progress().index()
+                            : each.taskSteps())
                     .sum();
             stepsMax = isRestored ? Math.max(stepsMax, steps) : 0;
             if (headway.idleNanos(isRestored ? stepsMax : steps, System.nanoTime()) > timeout.toNanos()) {

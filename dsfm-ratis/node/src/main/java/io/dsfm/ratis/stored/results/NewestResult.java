@@ -1,10 +1,10 @@
 package io.dsfm.ratis.stored.results;
 
-import java.nio.channels.FileChannel;
-import java.util.ArrayList;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 

@@ -38,7 +38,8 @@ record DirectoryHistory(StoredData data, Range range, long committedSequence, Cl
 
     interface Choice {
         /** Returns null for the initial state. */
-        @Nullable SnapshotName of(StoredData data) throws IOException, DamagedDataException;
+        @Nullable
+        SnapshotName of(StoredData data) throws IOException, DamagedDataException;
     }
 
     static History open(Path directory, Choice start) throws IOException, ConfigException, DamagedDataException {

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.application.jar.Builds;
-import java.util.function.Function;
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.machine.ExecutionException;
@@ -16,6 +15,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -23,8 +23,9 @@ final class JarFailures {
     private static final int CAUSES_MAX = 64;
 
     /** The JDK reports these errors as plain {@link IOException}s, which is also how a state machine refuses a snapshot. */
-    private static final Pattern ENVIRONMENT = Pattern.compile("Input/output error|Too many open files|Cannot allocate memory|"
-            + "Read-only file system|Stale file handle|" + Pattern.quote(LimitFailures.OUT_OF_MEMORY));
+    private static final Pattern ENVIRONMENT =
+            Pattern.compile("Input/output error|Too many open files|Cannot allocate memory|"
+                    + "Read-only file system|Stale file handle|" + Pattern.quote(LimitFailures.OUT_OF_MEMORY));
 
     private JarFailures() {}
 

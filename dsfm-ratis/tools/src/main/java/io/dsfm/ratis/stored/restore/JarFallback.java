@@ -61,8 +61,8 @@ public final class JarFallback {
     }
 
     /** Returns the first attempt that succeeds, or throws the deployed jar's failure. */
-    public static <T, E extends Exception> T run(List<StateMachineProvider> installed, Duration stall, Attempt<T, E> attempt)
-            throws E, RestoreException {
+    public static <T, E extends Exception> T run(
+            List<StateMachineProvider> installed, Duration stall, Attempt<T, E> attempt) throws E, RestoreException {
         JarFallback first = new JarFallback(installed, stall, null);
         try {
             return attempt.run(first);
@@ -120,7 +120,8 @@ public final class JarFallback {
     }
 
     /** Runs a replay on a directory's jars. It has a time limit only if there is another jar to try. */
-    <T> T replay(Path directory, JarFailures.Replay<T> replay) throws IOException, DamagedDataException, RestoreException {
+    <T> T replay(Path directory, JarFailures.Replay<T> replay)
+            throws IOException, DamagedDataException, RestoreException {
         Duration timeout = FixedJar.timeout(stall, installed);
         if (fix != null) {
             return installed.isEmpty() ? replay.run() : JarFailures.watch(FixedJar.timeoutOfFix(timeout), replay);

@@ -95,7 +95,8 @@ public final class JarReplacement {
         @Override
         public void onOutcome(Outcome outcome) {
             long sequence = outcome.sequenceAt(outcome.position());
-            boolean isNewest = newestResult != null && outcome.isNewResult() && sequence == ResultCodec.sequence(newestResult);
+            boolean isNewest =
+                    newestResult != null && outcome.isNewResult() && sequence == ResultCodec.sequence(newestResult);
             if (isNewest && outcome.chainDigest() != ResultCodec.chainDigest(newestResult)) {
                 throw new MismatchException(sequence, null);
             }
@@ -117,7 +118,9 @@ public final class JarReplacement {
         List<Start> starts = starts();
         long replaced = replacedJar(starts);
         boolean isInstalled = StoredJar.inUse(directory).stream()
-                .anyMatch(jar -> jar.isDeployed() && jar.fingerprint() == replaced && Fingerprint.ofContent(jar.file()) == content);
+                .anyMatch(jar -> jar.isDeployed()
+                        && jar.fingerprint() == replaced
+                        && Fingerprint.ofContent(jar.file()) == content);
         if (isInstalled) {
             return Optional.empty();
         }
@@ -168,7 +171,8 @@ public final class JarReplacement {
     }
 
     /** Returns the fingerprint by which the log names the jar of the fix's version. */
-    private long replacedJar(List<Start> starts) throws IOException, ConfigException, DamagedDataException, RestoreException {
+    private long replacedJar(List<Start> starts)
+            throws IOException, ConfigException, DamagedDataException, RestoreException {
         DeployedJars[] jars = {DeployedJars.NONE};
         try (History history = History.open(directory, starts.get(0).snapshot)) {
             history.readSnapshot((version, in) -> SnapshotHeader.readFrom(in, named -> jars[0] = named));
@@ -197,7 +201,10 @@ public final class JarReplacement {
     /** Loads the builds, and returns a copy of the fix, which no build tool can overwrite during the check. */
     private StoredJar load(Path temporary, long replaced) throws IOException, RestoreException {
         StoredJar copy = fix.storeIn(temporary, replaced);
-        for (String variant : config.fullInstances().stream().map(InstanceProfile::variant).distinct().toList()) {
+        for (String variant : config.fullInstances().stream()
+                .map(InstanceProfile::variant)
+                .distinct()
+                .toList()) {
             List<StateMachineProvider> builds = new ArrayList<>(configured);
             builds.sort(Comparator.comparing(build -> !build.variant().equals(variant)));
             builds.addAll(StoredJar.providers(directory, config.application(), variant));
@@ -205,7 +212,8 @@ public final class JarReplacement {
             present.add(List.copyOf(builds));
 
             StateMachineProvider next = copy.open(config.application(), variant);
-            requireCompatible(next, builds.stream().filter(this::isReplaced).findFirst().orElse(next));
+            requireCompatible(
+                    next, builds.stream().filter(this::isReplaced).findFirst().orElse(next));
             builds.removeIf(this::isReplaced);
             builds.add(0, next);
             fixed.add(builds);
@@ -223,7 +231,8 @@ public final class JarReplacement {
         if (next.specificationVersion() != fix.version()) {
             problems.add("variant " + next.variant() + " has version " + next.specificationVersion());
         } else if (next.outputBytes(fix.version()) != deployed.outputBytes(fix.version())) {
-            problems.add("outputBytes is " + next.outputBytes(fix.version()) + " instead of " + deployed.outputBytes(fix.version()));
+            problems.add("outputBytes is " + next.outputBytes(fix.version()) + " instead of "
+                    + deployed.outputBytes(fix.version()));
         }
         if (Builds.needsHigherLimit(next, config.limits().outputBytes())) {
             problems.add("it needs 'limits.output-bytes' of at least " + next.requiredOutputBytes());
@@ -253,7 +262,8 @@ public final class JarReplacement {
     }
 
     /** Replays the fix from the newest start that it restores, and removes the newer ones from the list. */
-    private Checked replayNewest(List<Start> starts, Duration limit) throws IOException, DamagedDataException, RestoreException {
+    private Checked replayNewest(List<Start> starts, Duration limit)
+            throws IOException, DamagedDataException, RestoreException {
         while (true) {
             Start start = starts.get(0);
             try {
@@ -316,7 +326,10 @@ public final class JarReplacement {
         try (History history = History.open(directory, start.snapshot);
                 GroupReplay replay = new GroupReplay(history, builds, RestorePoint.END, ReplayEngine.Extent.ALL)) {
             start.hasReachedVersion = history.identity().specificationVersion() == fix.version();
-            Restore.restoreSnapshot(replay.preferDeployed(true), history, "the snapshot " + (start.snapshot == null ? "" : start.snapshot.file()));
+            Restore.restoreSnapshot(
+                    replay.preferDeployed(true),
+                    history,
+                    "the snapshot " + (start.snapshot == null ? "" : start.snapshot.file()));
             start.isRestored = true;
             long afterSequence = replay.replica().sequence();
             if (withLog) {
@@ -336,7 +349,8 @@ public final class JarReplacement {
                     "the log continues with version " + e.version() + ", which is not installed, or rejects the state",
                     e);
         } catch (ExecutionException e) {
-            throw new RestoreException(Kind.STATE_MACHINE, variant + ": " + e.getMessage() + LimitFailures.advice(e), e);
+            throw new RestoreException(
+                    Kind.STATE_MACHINE, variant + ": " + e.getMessage() + LimitFailures.advice(e), e);
         } catch (MismatchException e) {
             throw new RestoreException(
                     Kind.DIFFERENCE,

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.stored.restore;
 
-import io.dsfm.ratis.application.jar.FixedJar;
 import io.dsfm.ratis.application.jar.Builds;
+import io.dsfm.ratis.application.jar.FixedJar;
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.config.ConfigException;
@@ -254,7 +254,8 @@ public final class Restore {
     }
 
     /** Like {@link #dryRun(InputStream, List)}. Reaching the digest of the group's own state confirms every result. */
-    public static Restored dryRun(InputStream stream, List<StateMachineProvider> installed, OptionalLong groupDigest, JarFallback fallback)
+    public static Restored dryRun(
+            InputStream stream, List<StateMachineProvider> installed, OptionalLong groupDigest, JarFallback fallback)
             throws IOException, RestoreException {
         BackupReader backup = new BackupReader(stream);
         try (TemporaryDirectory jars = TemporaryDirectory.create("jars")) {
@@ -263,13 +264,14 @@ public final class Restore {
             fallback.storeIn(temporary);
             List<StateMachineProvider> builds = builds(History.of(backup, temporary), installed);
             return fallback.replay(temporary, () -> {
-            try (BackupReplay replay = new BackupReplay(backup, temporary, builds, RestorePoint.END).preferDeployed(true)) {
-                Restored replayed = describe(backup, replay.run(new EntryListener() {}), 0);
-                if (!groupDigest.equals(OptionalLong.of(replayed.digest()))) {
-                    replay.requireConfirmed("");
+                try (BackupReplay replay =
+                        new BackupReplay(backup, temporary, builds, RestorePoint.END).preferDeployed(true)) {
+                    Restored replayed = describe(backup, replay.run(new EntryListener() {}), 0);
+                    if (!groupDigest.equals(OptionalLong.of(replayed.digest()))) {
+                        replay.requireConfirmed("");
+                    }
+                    return replayed;
                 }
-                return replayed;
-            }
             });
         } catch (DamagedDataException e) {
             throw new IllegalStateException("only a data directory reports damage in this way", e);
@@ -289,10 +291,11 @@ public final class Restore {
             }
             List<StateMachineProvider> builds = fallback.withoutReplaced(builds(history, installed));
             return fallback.replay(directory, () -> {
-            try (GroupReplay replay = new GroupReplay(history, builds, RestorePoint.END, ReplayEngine.Extent.COMMITTED)) {
-                restoreSnapshot(replay.preferDeployed(true), history, "the newest snapshot in " + directory);
-                return "the newest snapshot, variant=" + replay.build().variant() + ", " + replay.position();
-            }
+                try (GroupReplay replay =
+                        new GroupReplay(history, builds, RestorePoint.END, ReplayEngine.Extent.COMMITTED)) {
+                    restoreSnapshot(replay.preferDeployed(true), history, "the newest snapshot in " + directory);
+                    return "the newest snapshot, variant=" + replay.build().variant() + ", " + replay.position();
+                }
             });
         }
     }
@@ -355,7 +358,8 @@ public final class Restore {
     }
 
     /** Unpacks the backup's jars into a directory, and returns the builds for the replay. */
-    private List<StateMachineProvider> unpack(BackupReader backup, Path directory) throws IOException, ConfigException, RestoreException {
+    private List<StateMachineProvider> unpack(BackupReader backup, Path directory)
+            throws IOException, ConfigException, RestoreException {
         Path folder = directory.resolve(StoredJar.FOLDER);
         for (String jar : backup.jars(folder)) {
             DurableFile.force(folder.resolve(jar));

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.stored.restore;
 
-import io.dsfm.ratis.stored.replay.ReplayWatch;
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.core.base.machine.RestoreFailure;
 import io.dsfm.ratis.core.base.machine.VersionException;
@@ -9,6 +8,7 @@ import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.fault.recovery.Headway;
 import io.dsfm.ratis.stored.replay.LimitFailures;
 import io.dsfm.ratis.stored.replay.ReplayEngine;
+import io.dsfm.ratis.stored.replay.ReplayWatch;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.disk.KeyFile;
 import io.dsfm.ratis.support.thread.Daemons;
@@ -100,13 +100,10 @@ record WrittenSnapshot(Path file, SnapshotFile.Identity identity, StateMachinePr
                 .replica(identity.specificationVersion(), ReplayEngine.OUTPUT_BYTES_MAX, new KeyFile());
         ReplayWatch watch = ReplayWatch.current();
         try (replica) {
-            SnapshotFile.read(
-                    file,
-                    identity,
-                    (version, in) -> {
-                        watch.enter();
-                        replica.restoreSnapshot(version, watch.excluding(new WatchedInput(in, bytes -> onRead.run())));
-                    });
+            SnapshotFile.read(file, identity, (version, in) -> {
+                watch.enter();
+                replica.restoreSnapshot(version, watch.excluding(new WatchedInput(in, bytes -> onRead.run())));
+            });
             return Optional.empty();
         } catch (VersionException e) {
             throw e;

@@ -1,7 +1,5 @@
 package io.dsfm.ratis.stored.verify;
 
-import io.dsfm.ratis.stored.restore.JarFallback;
-import java.time.Duration;
 import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.core.base.log.EntryMark;
 import io.dsfm.ratis.core.base.log.Input;
@@ -19,6 +17,7 @@ import io.dsfm.ratis.stored.archive.NeededBuild;
 import io.dsfm.ratis.stored.archive.SnapshotStart;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import io.dsfm.ratis.stored.restore.JarFallback;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.RestoreException;
 import io.dsfm.ratis.stored.restore.VariantFallback;
@@ -26,6 +25,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -338,11 +338,14 @@ public final class ArchiveCheck {
 
     private Restore.Restored replay(ArchiveRange range, OptionalLong groupDigest) throws IOException, RestoreException {
         List<StateMachineProvider> installed = Objects.requireNonNull(builds);
-        return JarFallback.run(installed, Duration.ZERO, jars -> VariantFallback.run(installed, left -> {
-            try (InputStream backup = range.open()) {
-                return Restore.dryRun(backup, left, groupDigest, jars);
-            }
-        }));
+        return JarFallback.run(
+                installed,
+                Duration.ZERO,
+                jars -> VariantFallback.run(installed, left -> {
+                    try (InputStream backup = range.open()) {
+                        return Restore.dryRun(backup, left, groupDigest, jars);
+                    }
+                }));
     }
 
     private interface Check {
