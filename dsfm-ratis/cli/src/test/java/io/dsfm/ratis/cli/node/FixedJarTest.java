@@ -250,6 +250,21 @@ final class FixedJarTest {
         requireServes("fixed", 26);
     }
 
+    @Test
+    void aNewMemberWhoseConfiguredJarIsTheFailedOneFetchesTheFix() throws Exception {
+        members = 3;
+        runUntilArmed("execute-throws");
+        stopAll();
+        FileTree.delete(config(3, first()).dataDirectory());
+        start(1, jar("fixed"));
+        start(2, jar("fixed"));
+
+        start(3, jar("execute-throws"));
+
+        eventually("the new member is ready", nodes.get(3)::isReady);
+        assertThat(fixes(3)).containsExactly(StoredJar.sha256(jar("fixed")));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"restore-throws", "execute-throws", "execute-hangs", "writes-zero"})
     void aRestoreUsesTheConfiguredFixOnceTheDeployedJarHasFailed(String bug) throws Exception {
