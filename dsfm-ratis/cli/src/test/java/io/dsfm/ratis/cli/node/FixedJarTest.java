@@ -181,10 +181,14 @@ final class FixedJarTest {
     @Test
     void aFixMustReproduceTheLastResultBeforeAnyCheckpoint() throws Exception {
         runUntilArmed("working");
-        submit(7);
-        stopAll();
+        Path wrong = jar("wrong-at-7");
+        try (GroupClient client = client()) { // closing its session would add a checkpoint
+            client.submit("7".getBytes(UTF_8)).join();
+            stopAll();
 
-        assertThat(output(5, replaceJar(1, jar("wrong-at-7")))).contains("does not reproduce the results");
+            assertThat(output(5, replaceJar(1, wrong))).contains("does not reproduce the results");
+            start(1, first());
+        }
     }
 
     @Test
