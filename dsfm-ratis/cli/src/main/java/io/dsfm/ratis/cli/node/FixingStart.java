@@ -8,7 +8,6 @@ import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.NodeLaunch;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.preflight.VariantCheck;
-import io.dsfm.ratis.node.upgrade.StartWatch;
 import io.dsfm.ratis.stored.restore.JarReplacement;
 import io.dsfm.ratis.stored.restore.RestoreException;
 import java.io.IOException;
@@ -40,18 +39,18 @@ record FixingStart(NodeConfig config, boolean joins, VariantCheck.Chosen chosen)
                 fix.get().version(),
                 fix.get().file());
         Duration timeout = FixedJar.timeout(config.arbiter().stall(), chosen.all());
-        StartWatch.Outcome outcome = NodeLaunch.watch(node)
-                .await(
+        boolean hasFailed = NodeLaunch.watch(node)
+                .awaitFailure(
                         timeout,
                         () -> isStopped.getAsBoolean() || node.termination().isDone());
-        if (outcome == StartWatch.Outcome.STARTED) {
+        if (!hasFailed) {
             return node;
         }
         LOG.warn(
                 "restarting the node to try the configured jar, because the start has failed: file={}",
                 fix.get().file());
         node.close();
-        tryInstall(fix.get(), outcome == StartWatch.Outcome.HUNG);
+        tryInstall(fix.get());
         return NodeLaunch.launch(config, joins, chosen);
     }
 
@@ -63,10 +62,10 @@ record FixingStart(NodeConfig config, boolean joins, VariantCheck.Chosen chosen)
         }
     }
 
-    private void tryInstall(FixedJar fix, boolean hasHung) {
+    private void tryInstall(FixedJar fix) {
         try {
             new JarReplacement(config, chosen.all(), fix)
-                    .installIfFailed(hasHung)
+                    .installIfFailed()
                     .ifPresentOrElse(
                             checked -> LOG.warn(
                                     "replaced the deployed jar of version {}, which has failed: file={}, lastSequence={}",

@@ -179,16 +179,12 @@ final class FixedJarTest {
     }
 
     @Test
-    void aFixMustReproduceTheLastResultBeforeAnyCheckpoint() throws Exception {
+    void aFixMustReproduceTheLastResult() throws Exception {
         runUntilArmed("working");
-        Path wrong = jar("wrong-at-7");
-        try (GroupClient client = client()) { // closing its session would add a checkpoint
-            client.submit("7".getBytes(UTF_8)).join();
-            stopAll();
+        submit(7);
+        stopAll();
 
-            assertThat(output(5, replaceJar(1, wrong))).contains("does not reproduce the results");
-            start(1, first());
-        }
+        assertThat(output(5, replaceJar(1, jar("wrong-at-7")))).contains("does not reproduce the results");
     }
 
     @Test

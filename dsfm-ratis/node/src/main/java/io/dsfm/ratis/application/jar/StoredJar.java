@@ -109,16 +109,33 @@ public record StoredJar(
      */
     public static List<StateMachineProvider> providers(Path dataDirectory, String application, String variant)
             throws IOException {
+        return providers(dataDirectory, application, variant, variant);
+    }
+
+    /** Like the other method. A deployed jar that lacks {@code variant}, or has no default, is tried with {@code otherwise}. */
+    public static List<StateMachineProvider> providers(
+            Path dataDirectory, String application, String variant, String otherwise) throws IOException {
         List<StateMachineProvider> all = new ArrayList<>();
         for (StoredJar jar : inUse(dataDirectory)) {
             try {
                 jar.verify();
-                all.add(jar.open(application, variant));
+                all.add(jar.openEither(application, variant, otherwise));
             } catch (IOException e) {
                 LoggerFactory.getLogger(StoredJar.class).warn("ignoring a stored jar: {}", e.getMessage());
             }
         }
         return all;
+    }
+
+    private StateMachineProvider openEither(String application, String variant, String otherwise) throws IOException {
+        try {
+            return open(application, variant);
+        } catch (IOException e) {
+            if (!isDeployed || otherwise.equals(variant)) {
+                throw e;
+            }
+            return open(application, otherwise);
+        }
     }
 
     public static String sha256(Path file) throws IOException {

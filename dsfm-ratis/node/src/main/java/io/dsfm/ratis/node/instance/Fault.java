@@ -90,11 +90,6 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
                 .orElseGet(() -> methodOnStack(cause));
     }
 
-    /** Whether a stack has a frame of the application. */
-    public static boolean isInApplication(Throwable stack) {
-        return outermost(frames(stack)) >= 0;
-    }
-
     public static String methodOnStack(Throwable cause) {
         List<String> frames = frames(cause);
         int outermost = outermost(frames);

@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Watches whether a starting node gets through its own snapshot and log. It only reads, and does not say whose fault a failure is.
+ * Watches whether a starting node gets through its own snapshot and log. It does not say whose fault a failure is.
  *
  * <p>Threading: the starting thread.
  *
@@ -25,64 +25,58 @@ public record StartWatch(
 
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    public enum Outcome {
-        /** The node has executed its log, or is stopping. */
-        STARTED,
-        /** No instance has restored the newest snapshot, or too few get through the log. */
-        FAILED,
-        /** A state machine has not returned from a call. */
-        HUNG
-    }
-
-    /** Waits for the outcome. The instances count as stuck once none has made progress for {@code timeout}. */
-    public Outcome await(Duration timeout, BooleanSupplier isStopping) {
+    /**
+     * Returns true if no instance restores the newest snapshot, or too few get through the log. The caller must then close the node.
+     *
+     * @param timeout the instances count as stuck once none has made progress for this long
+     */
+    public boolean awaitFailure(Duration timeout, BooleanSupplier isStopping) {
         List<Instance> instances = execution.instances();
         long endIndex = execution.feed().lastIndex();
-        long stepsMax = 0;
+        long executed = 0;
         Headway headway = new Headway();
-        while (!isStopping.getAsBoolean()) {
+        for (; !isStopping.getAsBoolean(); LockSupport.parkNanos(CHECK_NANOS)) {
             boolean isRestored = restored.isDone();
-            long healthy = instances.stream()
-                    .filter(each -> !has(each, Fault.Kind.THREW))
-                    .count();
+            boolean isRefused = snapshots.isLatestRefused() && !snapshots.isLatestDamaged();
             if (restored.isCompletedExceptionally()
-                    || snapshots.isLatestRefused() && !snapshots.isLatestDamaged()
-                    || healthy < instancesNeeded) {
-                return Outcome.FAILED;
+                    || isRefused
+                    || instances.size() - count(Fault.Kind.THREW) < instancesNeeded) {
+                return true;
             }
             long lastIndex = Math.min(endIndex, execution.feed().lastIndex());
             long finished = instances.stream()
                     .filter(each -> each.isTrusted() && each.progress().index() >= lastIndex)
                     .count();
             if (isRestored && finished >= instancesNeeded) {
-                return Outcome.STARTED;
+                return false;
             }
-            // Only the highest counts, because an instance that is rebuilt again and again gets nowhere.
-            long steps = instances.stream()
-                    .mapToLong(each -> isRestored
-                            ? each.progress().sequence() + each.progress().index()
-                            : each.taskSteps())
-                    .sum();
-            stepsMax = isRestored ? Math.max(stepsMax, steps) : 0;
-            if (headway.idleNanos(isRestored ? stepsMax : steps, System.nanoTime()) > timeout.toNanos()) {
-                if (instances.stream().anyMatch(StartWatch::isHung)) {
-                    return Outcome.HUNG;
-                } else if (isRestored || instances.stream().anyMatch(Instance::isBusyWithTask)) {
-                    return Outcome.FAILED;
-                }
+            if (isRestored) { // only the highest counts, because an instance that is rebuilt again and again gets
+                // nowhere
+                executed = Math.max(
+                        executed,
+                        instances.stream()
+                                .mapToLong(each -> each.progress().sequence()
+                                        + each.progress().index())
+                                .sum());
             }
-            LockSupport.parkNanos(CHECK_NANOS);
+            long steps = isRestored
+                    ? executed
+                    : instances.stream().mapToLong(Instance::taskSteps).sum();
+            boolean isIdle = headway.idleNanos(steps, System.nanoTime()) > timeout.toNanos();
+            boolean isVerifyingFile = !isRestored && instances.stream().noneMatch(Instance::isBusyWithTask);
+            // A call that has ended the process before would end it in the check too, and nobody could skip it then.
+            if (isIdle && !isVerifyingFile && count(Fault.Kind.CRASHED) == 0) {
+                instances.forEach(Instance::giveUpOnStop);
+                return true;
+            }
         }
-        return Outcome.STARTED;
+        return false;
     }
 
-    private static boolean isHung(Instance instance) {
-        boolean isRestoring = instance.isBusyWithTask() && Fault.isInApplication(instance.stack());
-        return isRestoring || has(instance, Fault.Kind.STALLED);
-    }
-
-    private static boolean has(Instance instance, Fault.Kind kind) {
-        Fault fault = instance.faults().current();
-        return fault != null && fault.kind() == kind;
+    private long count(Fault.Kind kind) {
+        return execution.instances().stream()
+                .map(instance -> instance.faults().current())
+                .filter(fault -> fault != null && fault.kind() == kind)
+                .count();
     }
 }

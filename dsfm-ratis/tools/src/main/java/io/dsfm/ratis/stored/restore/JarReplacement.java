@@ -134,16 +134,14 @@ public final class JarReplacement {
     /**
      * Installs the fix only if the deployed jar fails where the fix succeeds. Returns nothing if the deployed jar works, or has failed
      * through no fault of its own.
-     *
-     * @param hasHung whether the node has just seen the deployed jar hang, so that another wait is needless
      */
-    public Optional<Checked> installIfFailed(boolean hasHung)
+    public Optional<Checked> installIfFailed()
             throws IOException, ConfigException, DamagedDataException, RestoreException {
         List<Start> starts = starts();
         try (TemporaryDirectory temporary = TemporaryDirectory.create("jars")) {
             StoredJar copy = load(temporary.path(), replacedJar(starts));
             Start first = starts.get(0);
-            if (!hasHung && !hasFailed(first)) {
+            if (!hasFailed(first)) {
                 return Optional.empty();
             }
             Checked newest = replayNewest(starts, FixedJar.timeoutOfFix(timeout));

@@ -317,7 +317,12 @@ public final class Restore {
         String application = history.identity().application();
         int version = history.identity().specificationVersion();
         List<StateMachineProvider> builds = new ArrayList<>(onDiskIfLarge(history));
-        builds.addAll(StoredJar.providers(history.directory(), application, ""));
+        String variant = installed.stream()
+                .filter(build -> build.application().equals(application))
+                .map(StateMachineProvider::variant)
+                .findFirst()
+                .orElse("");
+        builds.addAll(StoredJar.providers(history.directory(), application, "", variant));
         builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
         installed.stream()
                 .filter(build -> build.application().equals(application))
