@@ -26,6 +26,7 @@ import io.dsfm.ratis.cli.recovery.ArchiveCommand;
 import io.dsfm.ratis.cli.recovery.BackupCommand;
 import io.dsfm.ratis.cli.recovery.ForceRecoveryCommand;
 import io.dsfm.ratis.cli.recovery.RecoverCommand;
+import io.dsfm.ratis.cli.recovery.ReplaceJarCommand;
 import io.dsfm.ratis.cli.recovery.RestoreCommand;
 import io.dsfm.ratis.cli.recovery.VerifyCommand;
 import io.dsfm.ratis.cli.upgrade.ActivateCommand;
@@ -67,6 +68,7 @@ final class BuiltInCommands {
         BY_NAME.put("restore", RestoreCommand.class);
         BY_NAME.put("recover", RecoverCommand.class);
         BY_NAME.put("force-recovery", ForceRecoveryCommand.class);
+        BY_NAME.put("replace-jar", ReplaceJarCommand.class);
         BY_NAME.put("verify", VerifyCommand.class);
         BY_NAME.put("prepare", PrepareCommand.class);
         BY_NAME.put(WarmUpCommand.NAME, WarmUpCommand.class);

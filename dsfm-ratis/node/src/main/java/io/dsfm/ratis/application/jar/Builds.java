@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,12 +64,27 @@ public final class Builds {
         return build.requiredOutputBytes() > Math.max(configuredBytes, declaredBytes);
     }
 
-    /** Whether a build may run: it has the jar that the log names for its version, or is configured if there is none. */
+    /** Whether a build may run: it has the jar that the log names for its version or a fix of it, or is configured if there is none. */
     public static boolean isAdmitted(StateMachineProvider build, DeployedJars jars) {
         long jar = jars.jarOf(build.specificationVersion());
         return jar == DeployedJars.CONFIGURED
                 ? !VariantJar.isDeployed(build)
-                : Fingerprint.ofContents(build).containsValue(jar);
+                : VariantJar.replacedJar(build) == jar
+                        || Fingerprint.ofContents(build).containsValue(jar);
+    }
+
+    /** Leaves out the builds that a fix among them replaces, such as a configured copy of the deployed jar. */
+    public static <T> List<T> withoutReplaced(List<T> builds, Function<T, StateMachineProvider> providerOf) {
+        List<Long> replaced = builds.stream()
+                .map(build -> VariantJar.replacedJar(providerOf.apply(build)))
+                .filter(jar -> jar != 0)
+                .toList();
+        Predicate<StateMachineProvider> isReplaced = build -> VariantJar.replacedJar(build) == 0
+                && replaced.stream()
+                        .anyMatch(jar -> Fingerprint.ofContents(build).containsValue(jar));
+        return builds.stream()
+                .filter(build -> !isReplaced.test(providerOf.apply(build)))
+                .toList();
     }
 
     /** Whether a machine of the build can continue with another version without a conversion. */

@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the application and variants named in a configuration to their providers. */
@@ -46,6 +47,10 @@ public final class VariantCheck {
 
     /** The providers of a node's instances, in configuration order. */
     public record Chosen(List<StateMachineProvider> full, List<StateMachineProvider> shadows) {
+
+        public List<StateMachineProvider> all() {
+            return Stream.concat(full.stream(), shadows.stream()).toList();
+        }
 
         /** Returns the application version to start with: the stored data's if it is installed, else the full instances'. */
         public int version(NodeConfig config) throws DamagedDataException {
