@@ -68,6 +68,7 @@ public final class CsvFile implements RowFile {
         texts.onEnd();
         values.onEnd();
         notations.requireSettled(notices);
+        texts.warnOfEscapes(notices);
         if (header.names().get(0).isEmpty() && !header.isLeftOut("")) {
             notices.accept("the first column has no name, so it is left out");
         }
@@ -126,10 +127,14 @@ public final class CsvFile implements RowFile {
 
     /** Counts the rows, and gathers their evidence. */
     private void checkRows(Consumer<Row> dialectCheck) throws IOException {
+        boolean mayHaveEscapes = options.dialect == null && !isOwn && !isFromDatabase();
         try (CellReader all = new CellReader(options.open(), layout, dialect)) {
             all.readHeader();
             for (Row row = all.next(); row != null; row = all.next(), total++) {
                 dialectCheck.accept(row);
+                if (mayHaveEscapes) {
+                    texts.observeBackslashes(row);
+                }
                 if (header.misfit(row) == null) {
                     header.requireNames(row, total, layout.quotesAll());
                     // Also in a row that will be rejected, because the file of rejected rows has only one reading.

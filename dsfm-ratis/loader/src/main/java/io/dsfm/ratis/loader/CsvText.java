@@ -1,5 +1,7 @@
 package io.dsfm.ratis.loader;
 
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import io.dsfm.ratis.loader.RowFile.Row;
@@ -12,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 final class CsvText {
     /** The null markers that are also common as text. */
     private static final List<String> ORDINARY_WORDS = List.of("NA", "None");
+
+    private static final String ESCAPED_NULL = "\\N";
+
+    /** PostgreSQL writes bytes like this in CSV too, where it escapes nothing. */
+    private static final Pattern HEX_BYTES = Pattern.compile("\\\\x\\p{XDigit}*+");
 
     private enum Reading {
         /** Below an unquoted header, {@code NA} is a value. */
@@ -28,6 +35,8 @@ final class CsvText {
     private final CsvHeader header;
     private final Notations notations;
     private boolean hasUnquotedCell;
+    private @Nullable Cell firstEscapedNull;
+    private @Nullable Cell firstBackslash;
 
     CsvText(CsvLayout layout, CsvHeader header, Notations notations) {
         this.layout = layout;
@@ -54,7 +63,7 @@ final class CsvText {
             if (!Values.isConstant(field, word.text())) {
                 isValue.contradict(word);
             }
-        } else if (word.text().equals("\\N")) {
+        } else if (word.text().equals(ESCAPED_NULL)) {
             throw Values.nullOrValue(word);
         } else if (field.getJavaType() == JavaType.ENUM) { // the schema makes it likely
             isValue.assume(() -> Values.nullOrValue(word));
@@ -131,6 +140,30 @@ final class CsvText {
     private boolean hasExtraSpaces(String text, int index) {
         boolean isAfterSeparator = index > 0 || layout.isAligned();
         return !text.equals(text.strip()) && !(isAfterSeparator && text.equals(" " + text.strip()));
+    }
+
+    /** Observes a row that was read without escapes. A column that is left out, or a row that is rejected, can show the writer too. */
+    void observeBackslashes(Row row) {
+        for (int i = 0; i < row.cells().size(); i++) {
+            String text = row.cells().get(i);
+            if (text == null || text.indexOf('\\') < 0) {
+                continue;
+            }
+            if (!row.quoted().get(i) && text.strip().equals(ESCAPED_NULL)) {
+                firstEscapedNull = firstEscapedNull == null ? header.cell(row, i) : firstEscapedNull;
+            } else if (firstBackslash == null && header.field(i) != null && !HEX_BYTES.matcher(text).matches()) {
+                firstBackslash = header.cell(row, i);
+            }
+        }
+    }
+
+    /** A writer that marks a missing value with an escape has probably escaped the text too. No cell can disprove that. */
+    void warnOfEscapes(Consumer<String> notices) {
+        if (firstEscapedNull != null && firstBackslash != null) {
+            notices.accept("warning: " + firstBackslash.describe() + ": backslashes are loaded as they are, but may be"
+                    + " escapes, as in MySQL's INTO OUTFILE, since " + firstEscapedNull.describe()
+                    + "; export the file without escapes, or confirm that they are text with --dialect csv");
+        }
     }
 
     /** Adds the evidence that only the whole file gives. */

@@ -212,6 +212,32 @@ final class EvidenceTest {
         assertThat(notices("id,note\n1,HQ\\tom\n2,HQ\\eve\n")).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            id,note,price~1,"CORP\\\\ann",\\N~2,"Smith, Bob",5 => CORP\\\\ann
+            id,note,price~1,"a\\0b",~2,"Smith, Bob",\\N => a\\0b
+            "id","note","price"~1,"CORP\\\\ann",\\N => CORP\\\\ann
+            id;note;price~1;"a;\\\\b";\\N => a;\\\\b
+            """)
+    void warnsOfBackslashesBesideAnEscapedNullAndKeepsThem(String file, String note) throws IOException {
+        assertThat(notices(file.replace('~', '\n')))
+                .singleElement()
+                .asString()
+                .contains("warning: line 2, column 'note' has '" + note + "'", "has '\\N'", "--dialect csv");
+        assertFirstRequest(file, "\"id\":1,\"note\":\"" + note.replace("\\", "\\\\") + "\"");
+    }
+
+    @Test
+    void onlyTheDialectSaysThatBackslashesBesideAnEscapedNullAreText() throws IOException {
+        String file = "id,note,price\n1,\"CORP\\\\ann, Sales\",\\N\n";
+
+        assertThat(notices(file, "--null=\\N")).singleElement().asString().contains("may be escapes");
+        assertThat(notices(file, "--dialect=csv")).isEmpty();
+        assertThat(notices(file.replace("\\N", "5"))).isEmpty();
+        assertThat(notices("id,note,price\n1,\"Smith, Bob\",\\N\n")).isEmpty();
+        assertThat(notices("id\tnote\tprice\n1\tCORP\\\\ann\t\\N\n")).isEmpty();
+    }
+
     @Test
     void otherLinesConfirmTheEncodingOfOneThatIsAlsoUtf8() throws IOException {
         assertThat(notices("note\nJOSÉ’S\nMüller\nKöln\n"))
@@ -220,9 +246,9 @@ final class EvidenceTest {
                 .contains("windows-1252");
     }
 
-    private List<String> notices(String text) throws IOException {
+    private List<String> notices(String text, String... options) throws IOException {
         List<String> notices = new ArrayList<>();
-        input(text, "windows-1252")
+        input(text, "windows-1252", options)
                 .rows(SeatRecorder.SCHEMA.method("AddSeat").getInputType(), notices::add)
                 .close();
         return notices;
@@ -254,9 +280,11 @@ final class EvidenceTest {
         }
     }
 
-    private InputFile input(String text, String encoding) throws IOException {
+    private InputFile input(String text, String encoding, String... options) throws IOException {
         Path file = Files.writeString(folder.resolve("rows"), text, Charset.forName(encoding));
-        return CommandLine.populateCommand(new InputFile(), "--file=" + file);
+        List<String> arguments = new ArrayList<>(List.of(options));
+        arguments.add("--file=" + file);
+        return CommandLine.populateCommand(new InputFile(), arguments.toArray(String[]::new));
     }
 
     private void assertFirstRequest(String lines, String members) throws IOException {
