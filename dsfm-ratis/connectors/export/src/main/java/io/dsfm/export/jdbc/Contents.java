@@ -23,6 +23,11 @@ interface Contents {
         return true;
     }
 
+    /** Whether the rows may depend on results before the export's start, as those from a dump do. */
+    default boolean mayBeSeeded() {
+        return false;
+    }
+
     /** Writes at least one result, in the position's transaction. */
     void write(Connection connection, List<StreamResult> results, long lastEvent) throws SQLException, SinkException;
 }

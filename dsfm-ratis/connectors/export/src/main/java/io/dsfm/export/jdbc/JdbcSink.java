@@ -40,6 +40,8 @@ public final class JdbcSink implements Sink {
     private @Nullable Tables tables;
     private long lastEvent;
     private boolean hasPosition;
+    /** Whether there has been a position at any time, even if a crash of the database has lost it since. */
+    private boolean hadPosition;
 
     /** Opens connections, as {@code dataSource::getConnection} does. */
     @FunctionalInterface
@@ -95,6 +97,7 @@ public final class JdbcSink implements Sink {
         });
         lastEvent = row.lastEvent();
         hasPosition = row.checkpoint().position() != null;
+        hadPosition |= hasPosition;
         return row.checkpoint();
     }
 
@@ -107,11 +110,18 @@ public final class JdbcSink implements Sink {
                 .orElse(lastEvent);
         long previousEvent = lastEvent;
         Position first = hasPosition ? null : checkpoint.position();
+        boolean isResumed = hasPosition;
+        boolean hasLostPosition = hadPosition && !hasPosition;
         lastEvent = call((session, position, rows) -> session.transact(() -> {
             if (first != null && !rows.acceptsSeveralGroups()) {
                 position.requireNoOtherGroup(first.groupId());
             }
             position.update(new Row(checkpoint, newestEvent));
+            if (rows.mayBeSeeded() && isResumed) {
+                position.onResumed();
+            } else if (rows.mayBeSeeded() && !results.isEmpty()) {
+                position.onFirstBatch(results.get(0).sequence(), hasLostPosition);
+            }
             if (!results.isEmpty()) {
                 rows.write(session.connection, results, previousEvent);
                 // If the writer has swallowed an error, PostgreSQL would roll back and still report a commit.
@@ -120,6 +130,7 @@ public final class JdbcSink implements Sink {
             return newestEvent;
         }));
         hasPosition = checkpoint.position() != null;
+        hadPosition |= hasPosition;
     }
 
     @Override
@@ -220,7 +231,8 @@ public final class JdbcSink implements Sink {
          *
          * @param model the name of the read model, such as that of its main table. The position may be
          *     {@code UNLOGGED} only if a table of this name is too. The export stops at a batch that writes
-         *     both logged and unlogged tables, counting the position, unless it leaves the unlogged ones empty
+         *     both logged and unlogged tables, counting the position, unless it leaves the unlogged ones empty. It also
+         *     stops once a crash has emptied an unlogged model, unless it starts at sequence 1
          */
         public JdbcSink readModel(String model, Writer writer) {
             return new JdbcSink(this, model, () -> new ReadModel(writer));

@@ -1,5 +1,6 @@
 package io.dsfm.export.jdbc;
 
+import org.jspecify.annotations.Nullable;
 import io.dsfm.export.Checkpoint;
 import io.dsfm.export.Position;
 import io.dsfm.export.SinkException;
@@ -32,6 +33,9 @@ final class PositionTable {
 
     /** Whether a crash of the database would lose the position, but not the effects of the results before it. */
     private boolean isLessDurable;
+
+    /** Null unless a crash would lose both, and once this connection has written the record. */
+    private @Nullable StartRecord start;
 
     private boolean exists;
     private long epoch;
@@ -105,7 +109,9 @@ final class PositionTable {
                         + " {revision} BIGINT NOT NULL, {group_id} VARCHAR(16), {sequence} BIGINT NOT NULL,"
                         + " {chain_digest} VARCHAR(16), {last_event} BIGINT NOT NULL",
                 COLUMNS);
-        isLessDurable = !table.unloggedParts().isEmpty() && !target.isUnlogged();
+        boolean isUnlogged = !table.unloggedParts().isEmpty();
+        isLessDurable = isUnlogged && !target.isUnlogged();
+        start = isUnlogged && !isLessDurable ? new StartRecord(table, name, target) : null;
         if (!session.transact(this::hasRow)) {
             try {
                 session.transact(() -> table.run(INSERT, name));
@@ -184,6 +190,23 @@ final class PositionTable {
             }
         } catch (SQLException e) {
             throw unlessDropped(e);
+        }
+    }
+
+    /** Checks and records the start of a read model, in the transaction of its first batch. See {@link StartRecord}. */
+    void onFirstBatch(long firstSequence, boolean hadPosition) throws SQLException, SinkException {
+        if (start != null) {
+            start.requireComplete(firstSequence, hadPosition);
+            start.write(firstSequence);
+            start = null;
+        }
+    }
+
+    /** Records that a read model has started, if an earlier version did that, or its tables were still logged. */
+    void onResumed() throws SQLException {
+        if (start != null) {
+            start.write(StartRecord.UNKNOWN);
+            start = null;
         }
     }
 

@@ -26,6 +26,11 @@ record ReadModel(JdbcSink.Writer writer) implements Contents {
     private record Written(String name, boolean isUnlogged, boolean isReadable) {}
 
     @Override
+    public boolean mayBeSeeded() {
+        return true;
+    }
+
+    @Override
     public void write(Connection connection, List<StreamResult> results, long lastEvent)
             throws SQLException, SinkException {
         writer.write(connection, results);

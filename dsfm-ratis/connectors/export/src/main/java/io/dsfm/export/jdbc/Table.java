@@ -62,6 +62,10 @@ final class Table {
                         : quoted(match.group(1)));
     }
 
+    String quotedName() {
+        return sql("{table}");
+    }
+
     private String quoted(String identifier) {
         String folded = identifier;
         if (isUpperCase) {
@@ -153,7 +157,7 @@ final class Table {
                 + " SELECT id::regclass::text FROM parts JOIN pg_class c ON c.oid = id WHERE relpersistence::text = ? AND relkind = 'r'";
         return session.transact(() -> {
             List<String> names = new ArrayList<>();
-            try (PreparedStatement select = prepare(query, sql("{table}"), persistence);
+            try (PreparedStatement select = prepare(query, quotedName(), persistence);
                     ResultSet row = select.executeQuery()) {
                 while (row.next()) {
                     names.add(row.getString(1));

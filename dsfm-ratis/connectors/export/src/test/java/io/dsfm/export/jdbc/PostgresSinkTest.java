@@ -1,5 +1,6 @@
 package io.dsfm.export.jdbc;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -181,6 +182,89 @@ final class PostgresSinkTest extends JdbcSinkContract {
                 1);
 
         assertThat(column("SELECT n FROM " + table)).containsExactly("6");
+    }
+
+    @Test
+    void stopsOnceACrashHasEmptiedASeededReadModelUntilItGetsANewDump() throws Exception {
+        createUnloggedModel();
+        execute("INSERT INTO " + table + " VALUES (90); COMMENT ON TABLE " + table + "_position IS 'Ann''s {table}?'");
+        JdbcSink running = fencedCounter();
+        write(running, 91);
+
+        postgres.kill();
+        postgres.start();
+        running.disconnect();
+        running.fence();
+
+        assertFails(Kind.PERMANENT, "has lost its position", () -> write(running, 91));
+        assertFails(Kind.PERMANENT, "from=91", () -> write(fencedCounter(), 91));
+        assertFails(Kind.PERMANENT, "from=95", () -> write(fencedCounter(), 95));
+        execute("INSERT INTO " + table + " VALUES (100)");
+        assertFails(Kind.PERMANENT, "from=91", () -> write(fencedCounter(), 91));
+        write(fencedCounter(), 101);
+        assertThat(column("SELECT sum(n) FROM " + table)).containsExactly("101");
+        assertThat(column("SELECT obj_description('" + table + "_position'::regclass)"))
+                .containsExactly("Ann's {table}? [dsfm_export default from 101]");
+    }
+
+    @Test
+    void anUnloggedReadModelStartsEmptyAnywhereButIsRebuiltOnlyFromTheFirstSequence() throws Exception {
+        createUnloggedModel();
+        write(fencedCounter(), 91);
+
+        emptyModel();
+        write(fencedCounter(), 1);
+        emptyModel();
+        assertFails(Kind.PERMANENT, "COMMENT ON TABLE " + table + "_position IS NULL", () -> write(fencedCounter(), 91));
+
+        execute("COMMENT ON TABLE " + table + "_position IS NULL");
+        write(fencedCounter(), 91);
+    }
+
+    @Test
+    void protectsAnUnloggedReadModelThatAnEarlierVersionHasStarted() throws Exception {
+        createUnloggedModel();
+        write(fencedCounter(), 91);
+        execute("COMMENT ON TABLE " + table + "_position IS NULL");
+        fencedCounter().write(List.of(), at(91));
+
+        emptyModel();
+
+        assertFails(Kind.PERMANENT, "has lost its position", () -> write(fencedCounter(), 91));
+    }
+
+    @Test
+    void aUserThatCannotRecordTheStartDoesNotContinueAnEmptyUnloggedReadModel() throws Exception {
+        createUnloggedModel();
+        String role = table + "_writer";
+        execute("CREATE ROLE " + role + "; GRANT ALL ON " + table + ", " + table + "_position TO " + role);
+        JdbcSink sink = closeLater(JdbcSink.builder(() -> {
+                    Connection connection = connect();
+                    try (Statement statement = connection.createStatement()) {
+                        statement.execute("SET ROLE " + role);
+                    }
+                    return connection;
+                })
+                .readModel(table, (connection, results) -> {}));
+        sink.fence();
+        assertFails(Kind.PERMANENT, "the owner of " + table + "_position", () -> write(sink, 91));
+
+        execute("INSERT INTO " + table + " VALUES (90)");
+        write(sink, 91);
+    }
+
+    private void createUnloggedModel() throws Exception {
+        fencedCounter();
+        execute("CREATE UNLOGGED TABLE " + table + " (n int); ALTER TABLE " + table + "_position SET UNLOGGED");
+    }
+
+    /** Has the effect of a crash. */
+    private void emptyModel() throws Exception {
+        execute("TRUNCATE " + table + ", " + table + "_position");
+    }
+
+    private JdbcSink fencedCounter() throws SinkException {
+        return fencedModel("INSERT INTO " + table + " VALUES (1)");
     }
 
     private JdbcSink fencedModel(String statements) throws SinkException {
