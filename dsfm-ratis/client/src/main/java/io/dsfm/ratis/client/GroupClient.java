@@ -57,7 +57,9 @@ public interface GroupClient extends AutoCloseable {
      * is 0 unless an earlier process used the id, and survives the expiry of that process's session. Fails in the same
      * ways as a request.
      *
-     * <p>The group remembers the 65,536 lowest expired ids. If it may have forgotten a fixed id, the result is
+     * <p>With {@code sessions.expired-ids: forget} on the nodes, the result is 0 once the id's session has expired.
+     *
+     * <p>Otherwise the group remembers the 65,536 lowest expired ids. If it may have forgotten a fixed id, the result is
      * {@link #UNKNOWN_NUMBER}. The client then works as usual, and numbers its requests from 1. Choose an id below 2^44:
      * the group may take a higher one for random, and report 0 after its expiry.
      */

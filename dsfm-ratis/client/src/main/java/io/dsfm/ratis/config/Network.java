@@ -1,5 +1,6 @@
 package io.dsfm.ratis.config;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param external the members' addresses for clients outside the group's network, by node id
  * @param api the API port; null (default) for none
  * @param deploy whether the node accepts and runs jars from {@code dsfm deploy}
- * @param callers whether state machines learn their callers, even if clients have neither certificates nor tokens
+ * @param callers whether state machines learn their callers, even in a group whose clients have been anonymous so far
  * @param tokens the bearer tokens that the API port requires; null (default) for none
  * @param priorities which members should lead. They are not part of a member, since the log does not record them
  * @param shards the shards of the service, which include this group; null (default) if it is not sharded
@@ -40,6 +41,9 @@ public record Network(
 
     /** Listens at the advertised addresses. */
     public static final Network DEFAULT = new Network(null, null, null, true, Map.of());
+
+    /** Stored as the tokens to stand for {@link #areCallersOff}, because a public record never gains a component. */
+    private static final Tokens CALLERS_OFF = new Tokens("", "", "callers are off", Duration.ZERO, false, List.of());
 
     /** Copies the collections. */
     public Network {
@@ -95,6 +99,22 @@ public record Network(
             boolean tunnels,
             Map<String, HostPort> external) {
         this(raft, client, http, tunnels, external, null);
+    }
+
+    /** Returns the bearer tokens that the API port requires; null for none. */
+    @Override
+    public @Nullable Tokens tokens() {
+        return areCallersOff() ? null : tokens;
+    }
+
+    /** Whether a certificate does not name its client to the state machine, on any port. Default false. */
+    public boolean areCallersOff() {
+        return CALLERS_OFF.equals(tokens);
+    }
+
+    /** Returns a copy without tokens whose {@linkplain #areCallersOff callers are off}, unless a permission needs them. */
+    public Network withCallersOff() {
+        return withCallers(false, CALLERS_OFF);
     }
 
     /** Returns a copy with the given API port; null for none. */

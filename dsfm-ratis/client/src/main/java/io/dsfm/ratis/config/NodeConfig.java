@@ -2,6 +2,7 @@ package io.dsfm.ratis.config;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -529,9 +530,28 @@ public record NodeConfig(
         /** The defaults. */
         public static final SessionLimits DEFAULT = new SessionLimits(Duration.ofHours(1), 10_000, 4_096, 16 << 20);
 
+        /** Added to the stored timeout to stand for {@link #forgetsExpiredIds}, because a public record never gains a component. */
+        private static final Duration FORGETTING = ChronoUnit.MILLENNIA.getDuration();
+
         /** Creates limits with the default retention of idempotency keys. */
         public SessionLimits(Duration timeout, int sessions, int answersKept, int answerBytesKept) {
             this(timeout, sessions, answersKept, answerBytesKept, Idempotency.DEFAULT);
+        }
+
+        /** Returns the inactivity after which a session expires. */
+        @Override
+        public Duration timeout() {
+            return forgetsExpiredIds() ? timeout.minus(FORGETTING) : timeout;
+        }
+
+        /** Whether a client id starts again at request 1 once its session has expired, as up to version 1.1. Default false. */
+        public boolean forgetsExpiredIds() {
+            return timeout.compareTo(FORGETTING) > 0;
+        }
+
+        /** Returns a copy that {@linkplain #forgetsExpiredIds forgets expired client ids}. */
+        public SessionLimits forgettingExpiredIds() {
+            return new SessionLimits(timeout().plus(FORGETTING), sessions, answersKept, answerBytesKept, idempotency);
         }
     }
 

@@ -372,12 +372,14 @@ public final class NodeConfigReader {
 
     private static SessionLimits sessions(YamlSection section, Idempotency idempotency) {
         SessionLimits defaults = SessionLimits.DEFAULT;
-        return new SessionLimits(
+        SessionLimits limits = new SessionLimits(
                 section.duration("timeout", Duration.ofSeconds(1), Duration.ofDays(30), defaults.timeout()),
                 (int) section.count("sessions", 1, 1_000_000, defaults.sessions()),
                 (int) section.count("answers-kept", 1, 65_536, defaults.answersKept()),
                 (int) section.size("answer-bytes-kept", 1 << 10, 1 << 30, defaults.answerBytesKept()),
                 idempotency);
+        String expiredIds = section.choice("expired-ids", List.of("remember", "forget"), "remember");
+        return expiredIds.equals("forget") ? limits.forgettingExpiredIds() : limits;
     }
 
     private static Stream stream(YamlSection section) {

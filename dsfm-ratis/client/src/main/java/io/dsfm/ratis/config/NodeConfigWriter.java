@@ -237,6 +237,9 @@ public final class NodeConfigWriter {
         lines.add("  sessions", sessions.sessions());
         lines.add("  answers-kept", sessions.answersKept());
         lines.add("  answer-bytes-kept", SizeText.format(sessions.answerBytesKept()));
+        if (sessions.forgetsExpiredIds()) { // older versions reject the key
+            lines.add("  expired-ids", "forget");
+        }
         Idempotency keys = sessions.idempotency();
         if (!keys.equals(Idempotency.DEFAULT)) { // older versions reject the section
             lines.section("idempotency");
@@ -273,6 +276,8 @@ public final class NodeConfigWriter {
         List<Permission> permissions = new ArrayList<>(tls == null ? List.of() : tls.permissions());
         if (network.callers()) {
             lines.add("callers", quoted("on"));
+        } else if (network.areCallersOff()) {
+            lines.add("callers", quoted("off"));
         }
         Tokens tokens = network.tokens();
         if (tokens != null) {

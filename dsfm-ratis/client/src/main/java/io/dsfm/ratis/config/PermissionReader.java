@@ -99,10 +99,25 @@ final class PermissionReader {
     /** Returns {@code network} with the settings for callers and tokens. */
     static Network readCallers(YamlSection root, Network network, List<Permission> all, ConfigPaths paths) {
         // Helm, like other YAML 1.1 tools, rewrites on and off as true and false.
-        boolean isOn = root.isText("callers", "true")
-                || root.choice("callers", List.of("auto", "on"), "auto").equals("on");
+        String callers;
+        if (root.isText("callers", "true")) {
+            callers = "on";
+        } else if (root.isText("callers", "false")) {
+            callers = "off";
+        } else {
+            callers = root.choice("callers", List.of("auto", "on", "off"), "auto");
+        }
         YamlSection section = root.sectionIfGiven("tokens");
-        return network.withCallers(isOn, section == null ? null : tokens(section, select(all, true), paths));
+        Tokens tokens = section == null ? null : tokens(section, select(all, true), paths);
+        if (!callers.equals("off")) {
+            return network.withCallers(callers.equals("on"), tokens);
+        }
+        if (section != null) {
+            root.reject("callers", "off", "auto or on, because a token names its caller");
+        } else if (all.stream().anyMatch(each -> !each.methods().isEmpty())) {
+            root.reject("callers", "off", "auto or on, because a permission with 'methods' or 'for' needs callers");
+        }
+        return network.withCallersOff();
     }
 
     private static @Nullable Tokens tokens(YamlSection section, List<Permission> permissions, ConfigPaths paths) {

@@ -132,6 +132,7 @@ final class ConfigurationPageTest {
         defaults.put("bootstrap", NodeConfigWriter.name(config.bootstrap())); // written only if changed
         defaults.put("deploy", config.network().deploy() ? "on" : "off"); // written only if changed
         defaults.put("callers", config.network().callers() ? "on" : "auto"); // written only if changed
+        defaults.put("sessions.expired-ids", config.sessions().forgetsExpiredIds() ? "forget" : "remember"); // likewise
         Idempotency keys = config.sessions().idempotency(); // written only if changed
         defaults.put("idempotency.min-retention", DurationText.format(keys.minRetention()));
         defaults.put("idempotency.retention", DurationText.format(keys.retention()));

@@ -1,12 +1,12 @@
 package io.dsfm.ratis.loader;
 
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import io.dsfm.ratis.loader.RowFile.Row;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -151,7 +151,9 @@ final class CsvText {
             }
             if (!row.quoted().get(i) && text.strip().equals(ESCAPED_NULL)) {
                 firstEscapedNull = firstEscapedNull == null ? header.cell(row, i) : firstEscapedNull;
-            } else if (firstBackslash == null && header.field(i) != null && !HEX_BYTES.matcher(text).matches()) {
+            } else if (firstBackslash == null
+                    && header.field(i) != null
+                    && !HEX_BYTES.matcher(text).matches()) {
                 firstBackslash = header.cell(row, i);
             }
         }

@@ -20,6 +20,7 @@ import io.dsfm.ratis.node.monitoring.DisputeReader;
 import io.dsfm.ratis.node.monitoring.StatusReader;
 import io.dsfm.ratis.node.monitoring.StopNotices;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.request.ClientNames;
 import io.dsfm.ratis.node.request.DecisionRequests;
 import io.dsfm.ratis.node.request.HeapAdmission;
 import io.dsfm.ratis.node.request.InputRequests;
@@ -137,7 +138,8 @@ final class NodeBackend implements NodeService {
                 requestParts.inputPath(),
                 execution,
                 requestParts.features(),
-                requestParts.compatibility());
+                requestParts.compatibility(),
+                requestParts.names());
         heapAdmission = new HeapAdmission(peers.heapNotices, group.leadership(), execution);
         reads = new ReadRequests(
                 node, log, group.members(), group.leadership(), execution, peers.rivals, peers.staleness);
@@ -189,7 +191,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public int submit(Requests requests, OutcomeSink sink) {
-        return sessions.submit(requests, identityOf(sink.caller()), sink);
+        return sessions.submit(requests, sink);
     }
 
     @Override
@@ -261,12 +263,14 @@ final class NodeBackend implements NodeService {
         return access.callers().isOn();
     }
 
-    /** Until the upgrade ends, a client would otherwise be named or anonymous depending on which node leads. */
     @Override
     public String identityOf(Caller client) {
-        boolean isDeferred =
-                access.callers().isImplied() && !requestParts.features().mayImplyCallers();
-        return isDeferred ? "" : client.identity();
+        return requestParts.names().identityOf(client);
+    }
+
+    @Override
+    public Refusal.@Nullable Builder refusalOfIdentity(Caller client) {
+        return refusalForNow(requestParts.names().isPending(client) ? ClientNames.PENDING : null);
     }
 
     @Override

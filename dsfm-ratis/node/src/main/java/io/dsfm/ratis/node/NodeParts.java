@@ -141,7 +141,7 @@ final class NodeParts {
         GroupParts.Callbacks callbacks =
                 new GroupParts.Callbacks(onRemoved, ports::onMembersChanged, this::onJarRequest, fatal);
         group = new GroupParts(stored, network, storage, executing, snapshots, lifecycle, callbacks);
-        requests = new RequestParts(stored, surroundings, storage, execution, group, builds, metrics, fatal);
+        requests = new RequestParts(stored, surroundings, storage, execution, group, builds, callers, metrics, fatal);
         maintenance = new MaintenanceParts(network, storage, execution, snapshotParts, group, requests, fatal);
         streamWatch = new StreamWatch(
                 execution.stream(),

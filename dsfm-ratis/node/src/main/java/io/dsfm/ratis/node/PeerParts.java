@@ -30,6 +30,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.snapshot.SnapshotProtocol;
 import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.LeaderLease;
@@ -124,7 +125,10 @@ final class PeerParts {
                 members,
                 new ReportedVoters(node, members, membership, join),
                 log,
-                other -> membership.isNew(other) && hasLease.getAsBoolean());
+                other -> membership.isNew(other) && hasLease.getAsBoolean(),
+                stored.inheritedCallers(),
+                other ->
+                        !network.featureLevel(other).orElse(FeatureLevel.LATEST).isAtLeast(FeatureLevel.LOGGED_LIMITS));
         staleness = new StalenessProtocol(sender, log, execution, lease);
         catchUp = new CatchUpProtocol(
                 sender, log, execution, lease, config.timeouts().electionMax());

@@ -3,16 +3,19 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.KeyFormat;
 import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.race.ReleasePolicy;
+import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.request.ClientNames;
 import io.dsfm.ratis.node.request.DecisionRequests;
 import io.dsfm.ratis.node.request.GroupFeatures;
 import io.dsfm.ratis.node.request.LogCompatibility;
@@ -44,6 +47,7 @@ final class RequestParts {
     private final GroupFeatures features;
     private final InputPath inputPath;
     private final LogCompatibility compatibility;
+    private final ClientNames names;
 
     RequestParts(
             StoredState stored,
@@ -52,6 +56,7 @@ final class RequestParts {
             Execution execution,
             GroupParts group,
             InstalledBuilds builds,
+            CallerPolicy callers,
             NodeMetrics metrics,
             Fatal fatal) {
         config = stored.config();
@@ -78,12 +83,16 @@ final class RequestParts {
                 () -> view.progress().hasAudiences(),
                 () -> view.progress().hasDowntime(),
                 () -> view.progress().outputBytes() > 0
-                        || execution.feed().skips().hasLifted());
+                        || execution.feed().skips().hasLifted(),
+                () -> view.progress().expiredIds() != ExpiredIds.UNLOGGED);
         features = new GroupFeatures(stored.directory(), network, group.changes()::othersAndNewcomer, usedFeatures);
         LeaderInputs leaderInputs = new LeaderInputs(
                 ExecutionParts.settings(config), () -> keyLimits(view.progress().keys()), view, clock::now);
         leaderInputs.logOutputLimit(
                 config.limits().outputBytes(), features::supportsLoggedLimits, features::usesLoggedLimits);
+        leaderInputs.logExpiredIds(config.sessions().forgetsExpiredIds(), features::supportsExpiredIds);
+        names = new ClientNames(callers, log, view, stored.inheritedCallers()::areAnonymous, features::mayImplyCallers);
+        leaderInputs.markCallers(names::mark);
         inputPath = new InputPath(
                 config.limits(),
                 leaderInputs,
@@ -147,6 +156,10 @@ final class RequestParts {
 
     GroupFeatures features() {
         return features;
+    }
+
+    ClientNames names() {
+        return names;
     }
 
     LogCompatibility compatibility() {

@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.core.release.Watermark;
+import io.dsfm.ratis.network.access.GroupPolicy;
 import io.dsfm.ratis.node.group.election.VoteBackupFile;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.membership.MemberListFile;
@@ -20,8 +21,10 @@ import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.log.LogFiles;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
+import io.dsfm.ratis.stored.directory.InheritedCallers;
 import io.dsfm.ratis.stored.directory.RestoredTerm;
 import io.dsfm.ratis.stored.directory.SkipFile;
 import io.dsfm.ratis.stored.results.ResultFormat;
@@ -57,7 +60,8 @@ record StoredState(
         LastCalls lastCalls,
         boolean isNonVoter,
         LogFiles logFiles,
-        Watermark missing) {
+        Watermark missing,
+        InheritedCallers inheritedCallers) {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
 
@@ -80,6 +84,8 @@ record StoredState(
             }
             NodeConfig config = withVoters(configured, members.list());
             List<String> nodes = config.members().stream().map(Member::node).toList();
+            InheritedCallers inheritedCallers = InheritedCallers.open(
+                    directory, new GroupPolicy(config).seesCertificates(), new SyncedEntryFile(directory).exists());
             CheckedData checked = CheckedData.of(config, directory, members.list());
             JoinState joinState = checked.joinState();
             // A member that has lost data needs no admission, even if its command line still asks for one.
@@ -114,7 +120,8 @@ record StoredState(
                     lastCalls,
                     isNonVoter,
                     checked.logFiles(),
-                    checked.log().missing());
+                    checked.log().missing(),
+                    inheritedCallers);
         } catch (IOException e) {
             throw new NodeStartException(
                     NodeStartException.Kind.FAILED,

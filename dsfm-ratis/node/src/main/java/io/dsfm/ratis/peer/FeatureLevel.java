@@ -30,10 +30,12 @@ public enum FeatureLevel {
     /** A checkpoint before each release, decisions about disputes and calls, and events with an audience. */
     DISPUTES(8),
     /** Downtime and the output limit in the log, and the memory of expired client ids. */
-    LOGGED_LIMITS(9);
+    LOGGED_LIMITS(9),
+    /** A rule for expired client ids in the log. */
+    EXPIRED_IDS(10);
 
     /** The feature level of this build. */
-    public static final FeatureLevel LATEST = LOGGED_LIMITS;
+    public static final FeatureLevel LATEST = EXPIRED_IDS;
 
     private final int number;
 

@@ -17,7 +17,8 @@ public enum FeatureRequirement {
     DECISIONS(FeatureLevel.DISPUTES, Harm.STOPS, "has recorded a dispute, or a decision about a call"),
     AUDIENCES(FeatureLevel.DISPUTES, Harm.STOPS, "has events with an audience"),
     DOWNTIME(FeatureLevel.LOGGED_LIMITS, Harm.STOPS, "records downtime and expired client ids"),
-    OUTPUT_LIMIT(FeatureLevel.LOGGED_LIMITS, Harm.STOPS, "records its output limit");
+    OUTPUT_LIMIT(FeatureLevel.LOGGED_LIMITS, Harm.STOPS, "records its output limit"),
+    EXPIRED_IDS(FeatureLevel.EXPIRED_IDS, Harm.STOPS, "records a rule for expired client ids");
 
     /** What would happen to a node below the feature level if it received the data. */
     private enum Harm {

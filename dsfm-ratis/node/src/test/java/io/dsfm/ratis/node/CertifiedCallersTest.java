@@ -14,8 +14,11 @@ import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Permission;
 import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.stored.directory.InheritedCallers;
 import io.dsfm.ratis.tls.ClientTls;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class CertifiedCallersTest {
 
     private static final byte[] CALL = {1};
+    private static final List<String> ALL = List.of("n1", "n2", "n3");
+    private static final long RANDOM_ID = 1L << 60;
     private static final Set<Right> CALLS = Set.of(Right.SUBMIT, Right.QUERY);
     private static final List<Permission> WITH_GATEWAY = List.of(
             new Permission("gateway", CALLS),
@@ -50,10 +55,12 @@ final class CertifiedCallersTest {
     @TempDir
     private Path directory;
 
+    private int clients = 1;
+
     @BeforeAll
     static void issueCertificates(@TempDir Path tls) throws Exception {
         certificates = Certificates.in(tls);
-        for (String node : List.of("n1", "n2", "n3")) {
+        for (String node : ALL) {
             NODES.put(node, certificates.node("test", node, NodeConfig.ClientCertificates.REQUIRED));
         }
         List.of("gateway", "ann.trading", "bob.trading").forEach(certificates::client);
@@ -81,18 +88,114 @@ final class CertifiedCallersTest {
     }
 
     @Test
-    void aClientStaysAnonymousUntilTheLastMemberIsUpgraded() throws Exception {
+    void clientsStayAnonymousAfterARollingUpgradeUntilALeaderNamesThem() throws Exception {
         try (TestGroup group = group(3, List.of())) {
-            group.partition().withoutAudiences.addAll(List.of("n1", "n2", "n3"));
+            group.partition().withoutAudiences.addAll(ALL);
             group.start().awaitCaughtUp();
-            try (GroupClient ann = client(group, "ann.trading", 1)) {
-                assertThat(caller(ann.submit(CALL))).isEmpty();
-                assertThat(ann.query(CALL).join()).isEmpty();
+            assertThat(callerUnder(group, "n1")).isEmpty();
 
-                group.partition().withoutAudiences.clear();
+            group.partition().withoutAudiences.clear();
+            assertThat(callerUnder(group, "n2")).isEmpty();
 
-                assertThat(caller(ann.submit(CALL))).isEqualTo("ann.trading");
+            NodeConfig config = group.config("n3");
+            group.stop("n3");
+            group.start("n3", config.with(config.network().withCallers(true, null)));
+            assertThat(callerUnder(group, "n1")).isEmpty();
+            assertThat(callerUnder(group, "n3")).isEqualTo("ann.trading");
+            assertThat(callerUnder(group, "n1")).isEqualTo("ann.trading");
+        }
+    }
+
+    @Test
+    void clientsStayAnonymousAfterAFullStopUpgradeAndShareTheirIds() throws Exception {
+        try (TestGroup group = stoppedWithoutMark(List.of())) {
+            for (String node : ALL) {
+                Files.delete(directory.resolve(node).resolve("log-synced")); // as version 1.1 leaves a directory
             }
+            group.start();
+            assertThat(callerUnder(group, "n1")).isEmpty();
+
+            // The outage makes the group log its output limit, as a group does that names its clients.
+            try (GroupClient ann = client(group, "ann.trading", 1)) {
+                ann.submit(CALL).join();
+                group.awaitCaughtUp();
+                ALL.forEach(group::stop);
+                group.advanceClocks(Duration.ofHours(2));
+                group.start();
+                assertThat(caller(ann.submit(CALL))).isEmpty();
+            }
+            assertThat(callerUnder(group, "n2")).isEmpty();
+            try (GroupClient bob = client(group, "bob.trading", 1)) {
+                assertThat(bob.ready().join()).isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
+    void aNodeWithAnEmptyDiskLearnsWhereItsGroupComesFrom() throws Exception {
+        try (TestGroup group = stoppedWithoutMark(List.of())) {
+            Files.delete(directory.resolve("n1/log-synced"));
+            Files.delete(directory.resolve("n2/log-synced"));
+            Files.move(directory.resolve("n3"), directory.resolve("lost"));
+
+            group.start().awaitCaughtUp();
+
+            assertThat(InheritedCallers.open(directory.resolve("n3"), true, true)
+                            .areAnonymous())
+                    .isTrue();
+            assertThat(callerUnder(group, "n3")).isEmpty();
+        }
+    }
+
+    @Test
+    void anUpgradedGroupThatHasRunSinceNamesItsClients() throws Exception {
+        try (TestGroup group = stoppedWithoutMark(WITH_GATEWAY.subList(2, 3)).start()) {
+            assertThat(callerUnder(group, "n1")).isEqualTo("ann.trading");
+        }
+    }
+
+    @Test
+    void callersThatWereOffStayAnonymousWithoutTheSetting() throws Exception {
+        try (TestGroup group = group(1, List.of())
+                .configure(config -> config.with(config.network().withCallersOff()))
+                .start()) {
+            assertThat(callerUnder(group, "n1")).isEmpty();
+            group.compact("n1");
+
+            group.stop("n1");
+            group.configure(config -> config).start();
+
+            assertThat(callerUnder(group, "n1")).isEmpty();
+        }
+    }
+
+    /** Returns a group with a log as version 1.1 writes it, and whose members know that all are upgraded. */
+    private TestGroup stoppedWithoutMark(List<Permission> permissions) throws Exception {
+        TestGroup group = group(3, permissions).configure(config -> config.with((NodeConfig.Tls) null));
+        group.partition().withoutAudiences.addAll(ALL);
+        group.start();
+        for (int run = 0; run < 2; run++) {
+            try (GroupClient client = group.client(RANDOM_ID + run)) {
+                client.submit(CALL).join();
+            }
+            group.awaitCaughtUp();
+            ALL.forEach(group::stop);
+            if (run == 0) {
+                group.partition().withoutAudiences.clear();
+                group.start();
+            }
+        }
+        return group.configure(config -> config);
+    }
+
+    /** Returns a certified client's caller while a node leads, which must be the same for an input and a query. */
+    private String callerUnder(TestGroup group, String leader) throws Exception {
+        group.awaitLeader();
+        group.lead(leader);
+        try (GroupClient ann = client(group, "ann.trading", RANDOM_ID + ++clients)) {
+            String caller = caller(ann.submit(CALL));
+            assertThat(ann.query(CALL).join()).asString(UTF_8).isEqualTo(caller);
+            return caller;
         }
     }
 

@@ -10,6 +10,7 @@ import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig.SessionLimits;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.node.instance.Progress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,6 +89,57 @@ final class SessionExpiryTest {
                 assertThat(successor.ready().join()).isEqualTo(2);
                 assertThat(successor.submit(input("three")).join().sequence()).isEqualTo(3);
             }
+        }
+    }
+
+    @Test
+    void whileIdsAreForgottenAJobStartsAtZeroAfterAnOutageButARunningClientContinues() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain")
+                        .with(SessionLimits.DEFAULT.forgettingExpiredIds())
+                        .start();
+                GroupClient running = group.client(7)) {
+            running.submit(input("one")).join();
+            assertThat(runJob(group)).isZero();
+            assertThat(runJob(group)).isEqualTo(1);
+
+            group.stop("n1");
+            group.advanceClocks(Duration.ofHours(2));
+            group.start("n1");
+
+            assertThat(runJob(group)).isZero();
+            assertThat(running.submit(input("two")).join().sequence()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void theLeadersRuleForExpiredIdsAppliesAndNeedsNoFeatureLevelWithoutDowntime() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain")
+                .with(SessionLimits.DEFAULT.forgettingExpiredIds())
+                .start()) {
+            runJob(group);
+            assertThat(progress(group).expiredIds()).isEqualTo(ExpiredIds.UNLOGGED);
+
+            restartLater(group.with(SessionLimits.DEFAULT));
+            assertThat(runJob(group)).isEqualTo(1);
+            restartLater(group.with(SessionLimits.DEFAULT.forgettingExpiredIds()));
+            assertThat(runJob(group)).isZero();
+            restartLater(group.with(SessionLimits.DEFAULT));
+            assertThat(runJob(group)).isEqualTo(1);
+        }
+    }
+
+    private static void restartLater(TestGroup group) throws Exception {
+        group.stop("n1");
+        group.advanceClocks(Duration.ofHours(2));
+        group.start("n1");
+    }
+
+    /** Submits one input under a fixed id, and returns the number that the id had before. */
+    private static long runJob(TestGroup group) {
+        try (GroupClient job = group.client(42)) {
+            long done = job.ready().join();
+            job.submit(input("line")).join();
+            return done;
         }
     }
 

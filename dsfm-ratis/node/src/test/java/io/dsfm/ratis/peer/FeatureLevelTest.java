@@ -23,7 +23,7 @@ final class FeatureLevelTest {
     void numbersAreConsecutiveAndEndWithTheLatest() {
         assertThat(FeatureLevel.values())
                 .extracting(FeatureLevel::number)
-                .containsExactly(-1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
+                .containsExactly(-1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
         assertThat(FeatureLevel.values()).endsWith(FeatureLevel.LATEST);
     }
 

@@ -1,6 +1,5 @@
 package io.dsfm.export.jdbc;
 
-import org.jspecify.annotations.Nullable;
 import io.dsfm.export.Checkpoint;
 import io.dsfm.export.Position;
 import io.dsfm.export.SinkException;
@@ -11,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row that holds an export's checkpoint. Its {@code epoch} is the fence: every transaction starts by updating the row

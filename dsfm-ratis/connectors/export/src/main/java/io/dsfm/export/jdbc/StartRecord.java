@@ -45,7 +45,8 @@ final class StartRecord {
         Comment comment = comment();
         Matcher earlier = record.matcher(comment.text());
         boolean hasStarted = earlier.find();
-        // Rows alone do not show a new dump, because the program or another shard's export may have written some since the crash.
+        // Rows alone do not show a new dump, because the program or another shard's export may have written some since
+        // the crash.
         boolean isSameStart = hadPosition || (hasStarted && Long.parseLong(earlier.group(1)) == firstSequence);
         if (isSameStart || (hasStarted && isModelEmpty())) {
             throw refusal(
@@ -72,7 +73,8 @@ final class StartRecord {
     /** Records the start, if the user owns the table. {@link #UNKNOWN} replaces no record. */
     void write(long firstSequence) throws SQLException {
         Comment before = comment();
-        if (!before.isWritable() || (firstSequence == UNKNOWN && record.matcher(before.text()).find())) {
+        if (!before.isWritable()
+                || (firstSequence == UNKNOWN && record.matcher(before.text()).find())) {
             return;
         }
         position.run("LOCK TABLE {table} IN SHARE UPDATE EXCLUSIVE MODE"); // other names share the comment

@@ -1,6 +1,5 @@
 package io.dsfm.export.jdbc;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -215,7 +215,8 @@ final class PostgresSinkTest extends JdbcSinkContract {
         emptyModel();
         write(fencedCounter(), 1);
         emptyModel();
-        assertFails(Kind.PERMANENT, "COMMENT ON TABLE " + table + "_position IS NULL", () -> write(fencedCounter(), 91));
+        assertFails(
+                Kind.PERMANENT, "COMMENT ON TABLE " + table + "_position IS NULL", () -> write(fencedCounter(), 91));
 
         execute("COMMENT ON TABLE " + table + "_position IS NULL");
         write(fencedCounter(), 91);

@@ -72,7 +72,7 @@ public final class CallerPolicy {
         this.secret = secret;
         this.isSecret = isSecret;
         groups = new GroupPolicy(config);
-        isOn = isConfigured || groups.seesCertificates();
+        isOn = isConfigured || (groups.seesCertificates() && !config.network().areCallersOff());
         // A custom network may have no secrets. The leader then still knows its own proof.
         proof = (secret.isEmpty() ? UUID.randomUUID().toString() : secret) + PROOF;
     }
@@ -81,7 +81,7 @@ public final class CallerPolicy {
         return groups;
     }
 
-    /** Whether callers are recorded, as they are wherever clients authenticate. */
+    /** Whether callers are recorded, as they are wherever clients authenticate, unless they are off. */
     public boolean isOn() {
         return isOn;
     }
@@ -89,6 +89,11 @@ public final class CallerPolicy {
     /** Whether only certificates turn callers on. With the same file, a node up to version 1.1 records no callers. */
     public boolean isImplied() {
         return isOn && !isConfigured;
+    }
+
+    /** Whether any permission names a certificate. */
+    public boolean hasPermissions() {
+        return !ofCertificates.isEmpty();
     }
 
     /** Returns the methods that any permission names. */
@@ -102,7 +107,7 @@ public final class CallerPolicy {
         if (name.startsWith(Tokens.PREFIX)) {
             return new Caller("", Set.of(), "a certificate cannot have the name of a token: name=" + name);
         }
-        if (GroupPolicy.isNameOfGroup(client.keyOwner()) && isOn) {
+        if (GroupPolicy.isNameOfGroup(client.keyOwner()) && (isOn || hasPermissions())) {
             return new Caller("", Set.of(), "a certificate cannot have the name of a group: name=" + client.keyOwner());
         }
         boolean isNode = client.keyOwner().isEmpty() && !name.isEmpty();
@@ -204,7 +209,11 @@ public final class CallerPolicy {
 
     /** Returns the voucher for a call that this node forwards to another shard; empty if no client there has a name. */
     public String shardVoucher(Caller caller) {
-        return groups.seesCertificates() ? SHARD + caller.identity() : "";
+        if (!groups.seesCertificates()) {
+            return "";
+        }
+        // With callers off, only permissions give a client a name.
+        return SHARD + (isOn ? caller.identity() : caller.name());
     }
 
     /** Returns the caller for whom another shard's node vouches, with this node's permissions; null for any other client or voucher. */

@@ -45,7 +45,7 @@ public final class GroupPolicy {
     }
 
     /** Whether clients present certificates. If not, a calling group's word is taken, and no name has more rights than another. */
-    boolean seesCertificates() {
+    public boolean seesCertificates() {
         return seesCertificates;
     }
 

@@ -118,6 +118,9 @@ final class CallGuard implements SubmitGate.Guard {
         Refusal.Builder refusal = voucher.isEmpty()
                 ? checkMethod(guard.caller(), Right.QUERY, query)
                 : checkVoucher(voucher, Right.QUERY, query);
+        if (refusal == null && voucher.isEmpty()) {
+            refusal = node.refusalOfIdentity(guard.caller());
+        }
         return refusal == null ? node.refusalOfShard() : refusal;
     }
 

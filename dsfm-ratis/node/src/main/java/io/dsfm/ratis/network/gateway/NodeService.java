@@ -113,6 +113,11 @@ public interface NodeService {
         return client.identity();
     }
 
+    /** Returns a temporary refusal while {@link #identityOf} is not certain, or else null. */
+    default Refusal.@Nullable Builder refusalOfIdentity(Caller client) {
+        return null;
+    }
+
     /** See {@link CallerPolicy#isGenuine}. */
     boolean isGenuine(String voucher);
 

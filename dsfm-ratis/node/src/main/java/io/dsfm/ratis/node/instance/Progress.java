@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.base.key.KeyUsage;
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.core.base.replica.IdleSessions;
 import io.dsfm.ratis.core.base.replica.Replica;
@@ -29,6 +30,7 @@ import io.dsfm.ratis.core.base.replica.StatePoint;
  * @param oldestReplyNanos see {@link Replica#oldestReplyNanos}
  * @param version the application's specification version
  * @param hasDowntime whether the log has recorded downtime
+ * @param expiredIds the logged rule for expired client ids
  * @param idleSessions the sessions that are next to expire
  */
 public record Progress(
@@ -50,6 +52,7 @@ public record Progress(
         long oldestReplyNanos,
         int version,
         boolean hasDowntime,
+        ExpiredIds expiredIds,
         IdleSessions idleSessions) {
 
     static Progress of(Replica replica) {
@@ -72,6 +75,7 @@ public record Progress(
                 replica.oldestReplyNanos(),
                 replica.version(),
                 replica.hasDowntime(),
+                replica.expiredIds(),
                 replica.idleSessions());
     }
 
@@ -100,6 +104,7 @@ public record Progress(
                 Long.MAX_VALUE,
                 version,
                 false,
+                ExpiredIds.UNLOGGED,
                 IdleSessions.NONE);
     }
 

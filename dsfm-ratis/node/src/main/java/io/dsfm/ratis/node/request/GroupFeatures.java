@@ -31,6 +31,7 @@ public final class GroupFeatures {
     private final FeatureSupport calls;
     private final FeatureSupport decisions;
     private final FeatureSupport loggedLimits;
+    private final FeatureSupport expiredIds;
     private final UsedFeatures used;
 
     /** Cached, because the leader asks for each entry. */
@@ -58,6 +59,7 @@ public final class GroupFeatures {
         calls = support(FeatureLevel.CALLS, used.calls()::get);
         decisions = support(FeatureLevel.DISPUTES, used.decisions());
         loggedLimits = support(FeatureLevel.LOGGED_LIMITS, this::usesLoggedLimits);
+        expiredIds = support(FeatureLevel.EXPIRED_IDS, used.expiredIds());
         supportsInlineCheckpoints = decisions.isSupported();
     }
 
@@ -90,20 +92,25 @@ public final class GroupFeatures {
         return jarsAndCallers.isSupported();
     }
 
-    /** Whether certificates alone name callers: no member was last seen with 1.1 or earlier, which would not. */
+    /** Whether certificates alone may name callers: no member was last seen with 1.1 or earlier, which would not. */
     public boolean mayImplyCallers() {
         if (mayImplyCallers) {
             return true;
         }
-        if (loggedLimits.isSupported() || others.get().stream().noneMatch(this::wasSeenWithEarlierVersion)) {
+        if (isNotRuledOut(loggedLimits)) {
             mayImplyCallers = true;
         }
         return mayImplyCallers;
     }
 
-    private boolean wasSeenWithEarlierVersion(String node) {
-        boolean wasSeen = network.featureLevel(node).isPresent() || jarsAndCallers.supports(node);
-        return wasSeen && !loggedLimits.supports(node);
+    /** Whether every member supports a feature, apart from those that have never connected. */
+    private boolean isNotRuledOut(FeatureSupport feature) {
+        return feature.isSupported()
+                || others.get().stream().allMatch(node -> feature.supports(node) || !wasSeen(node));
+    }
+
+    private boolean wasSeen(String node) {
+        return network.featureLevel(node).isPresent() || jarsAndCallers.supports(node);
     }
 
     /** Like {@link #refusalOfKeys}, for callers. */
@@ -167,7 +174,12 @@ public final class GroupFeatures {
 
     /** Whether downtime may be written. The entry that ends an outage cannot wait for a member that has never started. */
     public boolean supportsDowntime() {
-        return loggedLimits.isSupported() || others.get().stream().noneMatch(this::wasSeenWithEarlierVersion);
+        return isNotRuledOut(loggedLimits);
+    }
+
+    /** Whether a rule for expired client ids may be written. It accompanies the first downtime. */
+    public boolean supportsExpiredIds() {
+        return isNotRuledOut(expiredIds);
     }
 
     public boolean supportsLoggedLimits() {
@@ -189,7 +201,9 @@ public final class GroupFeatures {
      * @param expiresReplies whether erasure is configured; other nodes need no file for it
      */
     public void remember(boolean expiresReplies) {
-        loggedLimits.remember(); // first, because a member that only the other files list counts as an earlier version
+        // These two come first, because a member that only the other files list counts as an earlier version.
+        expiredIds.remember();
+        loggedLimits.remember();
         keys.remember();
         compactKeys.remember();
         jarsAndCallers.remember();

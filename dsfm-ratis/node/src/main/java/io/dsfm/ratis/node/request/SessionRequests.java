@@ -28,6 +28,7 @@ public final class SessionRequests {
     private final Execution execution;
     private final GroupFeatures features;
     private final LogCompatibility compatibility;
+    private final ClientNames names;
     private final OwnerCache owners = new OwnerCache();
 
     public SessionRequests(
@@ -36,20 +37,23 @@ public final class SessionRequests {
             InputPath inputPath,
             Execution execution,
             GroupFeatures features,
-            LogCompatibility compatibility) {
+            LogCompatibility compatibility,
+            ClientNames names) {
         this.log = log;
         this.leadership = leadership;
         this.inputPath = inputPath;
         this.execution = execution;
         this.features = features;
         this.compatibility = compatibility;
+        this.names = names;
     }
 
-    /** Queues a client's requests, and returns how many. {@code identity} is the caller of those without a voucher. */
-    public int submit(Requests requests, String identity, OutcomeSink sink) {
-        if (!leadership.acceptsRequests()) {
+    /** Queues a client's requests, and returns how many. */
+    public int submit(Requests requests, OutcomeSink sink) {
+        if (!leadership.acceptsRequests() || names.isPending(sink.caller())) {
             return 0;
         }
+        String identity = names.identityOf(sink.caller());
         int taken = inputPath.offer(requests, acceptable(requests), sender(sink), identity, sink);
         inputPath.drain();
         return taken;
@@ -71,25 +75,26 @@ public final class SessionRequests {
 
     /** The connection's sender as recorded in the log; omitted until every member can read it. */
     private Owner sender(OutcomeSink sink) {
-        Owner sender = owners.of(sink.caller().sessionOwner());
+        Owner sender = ownerOf(sink);
         return sender.isNone() || compatibility.supportsOwners() ? sender : Owner.NONE;
+    }
+
+    private Owner ownerOf(OutcomeSink sink) {
+        return owners.of(names.sessionOwnerOf(sink.caller()));
     }
 
     public @Nullable Refusal openSession(OpenSession request, OutcomeSink sink) {
         if (!leadership.acceptsRequests()) {
             return leadership.refusal();
         }
-        if (!owners.of(sink.caller().sessionOwner()).isNone() && compatibility.isOwnerSupportPending()) {
+        if (names.isPending(sink.caller())) {
+            return leadership.refusal(RefusalReason.BUSY, ClientNames.PENDING);
+        }
+        if (!ownerOf(sink).isNone() && compatibility.isOwnerSupportPending()) {
             // The client id would have no owner. The client retries, and the leader appends the first entry unprompted.
             return leadership.refusal(RefusalReason.BUSY, "the group is new, and its first entry is not committed yet");
         }
-        execution
-                .release()
-                .attachOpening(
-                        request.getClientId(),
-                        request.getCorrelationId(),
-                        owners.of(sink.caller().sessionOwner()),
-                        sink);
+        execution.release().attachOpening(request.getClientId(), request.getCorrelationId(), ownerOf(sink), sink);
         Input.OpenSession open = new Input.OpenSession(request.getClientId(), request.getCorrelationId(), sender(sink));
         if (!inputPath.offer(open, sink)) {
             return leadership.refusal();
@@ -99,7 +104,7 @@ public final class SessionRequests {
     }
 
     public void attach(long clientId, long sessionId, OutcomeSink sink) {
-        execution.release().attach(clientId, sessionId, owners.of(sink.caller().sessionOwner()), sink);
+        execution.release().attach(clientId, sessionId, ownerOf(sink), sink);
     }
 
     public void keepAlive(long clientId, long sessionId, OutcomeSink sink) {

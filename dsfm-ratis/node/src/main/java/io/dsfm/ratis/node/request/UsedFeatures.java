@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  * @param audiences whether an event has had an audience
  * @param downtime whether the log has recorded downtime
  * @param outputLimit whether the log has the group's output limit, or has lifted it
+ * @param expiredIds whether the log has a rule for expired client ids
  */
 public record UsedFeatures(
         LongSupplier term,
@@ -39,7 +40,8 @@ public record UsedFeatures(
         BooleanSupplier decisions,
         BooleanSupplier audiences,
         BooleanSupplier downtime,
-        BooleanSupplier outputLimit) {
+        BooleanSupplier outputLimit,
+        BooleanSupplier expiredIds) {
 
     boolean hasKeys() {
         return keys.get().isUsed();
@@ -64,6 +66,9 @@ public record UsedFeatures(
      *     until every member supports them. The quorum may depend on the other members
      */
     FeatureRequirement requirement(BooleanSupplier membersSupportAudiences) {
+        if (expiredIds.getAsBoolean()) {
+            return FeatureRequirement.EXPIRED_IDS;
+        }
         if (downtime.getAsBoolean()) {
             return FeatureRequirement.DOWNTIME;
         }

@@ -113,6 +113,11 @@ public final class SyncedEntryFile {
         return read().syncedIndex();
     }
 
+    /** Whether the file exists, as it does in a directory in which version 1.2 or a later one has run. */
+    public boolean exists() {
+        return Files.exists(path);
+    }
+
     /** Reads twice, because a running node may be writing the record. */
     public boolean isDamaged() {
         return Stream.generate(this::read).limit(2).allMatch(Found.DAMAGED::equals);

@@ -34,6 +34,8 @@ public final class RestoredDirectory implements AutoCloseable {
             RestoredCalls.FILE,
             Ancestors.FILE,
             Ancestors.FILE + DurableFile.TEMP_SUFFIX,
+            InheritedCallers.FILE,
+            InheritedCallers.FILE + DurableFile.TEMP_SUFFIX,
             "membership",
             "membership" + DurableFile.TEMP_SUFFIX,
             "stopped-in-order",

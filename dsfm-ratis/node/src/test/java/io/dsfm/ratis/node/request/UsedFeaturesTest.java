@@ -24,6 +24,7 @@ final class UsedFeaturesTest {
     private boolean excludesLegacyNodes;
     private boolean hasOwners;
     private boolean hasAudiences;
+    private boolean hasRuleForExpiredIds;
     private final UsedFeatures used = new UsedFeatures(
             () -> term,
             () -> skips,
@@ -35,7 +36,15 @@ final class UsedFeaturesTest {
             () -> false,
             () -> hasAudiences,
             () -> false,
-            () -> false);
+            () -> false,
+            () -> hasRuleForExpiredIds);
+
+    @Test
+    void aRuleForExpiredIdsExcludesEveryNodeThatCannotReadIt() {
+        hasRuleForExpiredIds = true;
+
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.EXPIRED_IDS);
+    }
 
     @Test
     void anEventWithAnAudienceExcludesEarlierNodesOnceNoMemberIsOne() {

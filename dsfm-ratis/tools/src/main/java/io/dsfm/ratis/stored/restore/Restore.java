@@ -23,6 +23,7 @@ import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.stored.directory.Ancestors;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
+import io.dsfm.ratis.stored.directory.InheritedCallers;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.RestoredDirectory;
 import io.dsfm.ratis.stored.history.History;
@@ -178,6 +179,9 @@ public final class Restore {
             Origin origin = backup.header().origin();
             Ancestors.ofRestored(identity, origin.identity(), origin.ancestors())
                     .write(directory);
+            if (replica.hasSeenCaller()) {
+                InheritedCallers.onRestoredWithCallers(directory);
+            }
             LostHistory.onRestored(config, replica);
             Restored restored = describe(backup, replica, identity);
             replay.requireConfirmed("--until");

@@ -16,6 +16,7 @@ public sealed interface Input
                 Input.ChangeSettings,
                 Input.ChangeKeyLimits,
                 Input.ChangeOutputLimit,
+                Input.ChangeExpiredIds,
                 Input.Checkpoint,
                 Input.StateCheckpoint,
                 Input.Decision,
@@ -127,6 +128,9 @@ public sealed interface Input
     record Downtime(long lengthNanos) implements Input {}
 
     record ChangeSettings(Settings settings) implements Input {}
+
+    /** Makes the leader's {@code sessions.expired-ids} the group's. Forgetting includes the ids that have expired so far. */
+    record ChangeExpiredIds(ExpiredIds rule) implements Input {}
 
     /** Makes the leader's {@code limits.output-bytes} the group's, for the calls that follow. */
     record ChangeOutputLimit(int bytes) implements Input {

@@ -73,6 +73,9 @@ public final class InputBatchCodec {
     private static final int CHANGE_OUTPUT_LIMIT_BYTES = 1 + Integer.BYTES;
     static final byte LIFT_OUTPUT_LIMIT = 23;
 
+    static final byte CHANGE_EXPIRED_IDS = 26;
+    private static final int CHANGE_EXPIRED_IDS_BYTES = 1 + Integer.BYTES;
+
     static final byte DECISION = 18;
 
     /** Its own kind (1), then a sequence, a digest, and a call's term, index and position (8 each). Unused fields are 0. */
@@ -209,6 +212,8 @@ public final class InputBatchCodec {
             return CHANGE_SETTINGS_BYTES;
         } else if (input instanceof Input.ChangeOutputLimit) {
             return CHANGE_OUTPUT_LIMIT_BYTES;
+        } else if (input instanceof Input.ChangeExpiredIds) {
+            return CHANGE_EXPIRED_IDS_BYTES;
         } else if (input instanceof Input.Activate activate) {
             return activate.jar() == DeployedJars.CONFIGURED ? ACTIVATE_BYTES : ACTIVATE_JAR_BYTES;
         } else if (input instanceof Input.ExpireReplies) {
@@ -262,6 +267,8 @@ public final class InputBatchCodec {
             writeKeyLimits(out, change.limits(), change.isLegacy());
         } else if (input instanceof Input.ChangeOutputLimit change) {
             out.put(CHANGE_OUTPUT_LIMIT).putInt(change.bytes());
+        } else if (input instanceof Input.ChangeExpiredIds change) {
+            out.put(CHANGE_EXPIRED_IDS).putInt(change.rule().code());
         } else if (input instanceof Input.Checkpoint checkpoint) {
             out.put(CHECKPOINT).putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
         } else if (input instanceof Input.StateCheckpoint agreed) {

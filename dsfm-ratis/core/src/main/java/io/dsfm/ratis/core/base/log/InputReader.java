@@ -208,6 +208,7 @@ public final class InputReader {
             case CHANGE_SETTINGS,
                     CHANGE_KEY_LIMITS,
                     InputBatchCodec.CHANGE_OUTPUT_LIMIT,
+                    InputBatchCodec.CHANGE_EXPIRED_IDS,
                     InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS,
                     InputBatchCodec.KEY_LIMITS_AT_LEVEL -> readChange(kind);
             case CHECKPOINT -> checkpoint(in.getLong(), in.getLong());
@@ -265,6 +266,9 @@ public final class InputReader {
             }
             if (kind == InputBatchCodec.CHANGE_OUTPUT_LIMIT) {
                 return new Input.ChangeOutputLimit(in.getInt());
+            }
+            if (kind == InputBatchCodec.CHANGE_EXPIRED_IDS) {
+                return new Input.ChangeExpiredIds(ExpiredIds.of(in.getInt()));
             }
             if (kind == InputBatchCodec.KEY_LIMITS_AT_LEVEL) {
                 KeyFormat format = KeyFormat.of(in.getInt());

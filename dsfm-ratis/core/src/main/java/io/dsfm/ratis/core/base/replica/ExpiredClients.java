@@ -7,6 +7,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -44,6 +45,8 @@ final class ExpiredClients {
     private @Nullable NavigableSet<Long> majority;
     /** False until the log has feature level 9, because earlier versions forget an id with its session. */
     private boolean isEnabled;
+    /** Whether the log says that the table stays empty. */
+    private boolean isForgetting;
     /** No id up to this one, inclusive, has been forgotten. */
     private long completeThrough = Long.MAX_VALUE;
 
@@ -56,15 +59,26 @@ final class ExpiredClients {
     /** Records the state to which a rollback to the new mark returns. The entries record their own changes. */
     void onMarked() {
         boolean wasEnabled = isEnabled;
+        boolean wasForgetting = isForgetting;
         long markedThrough = completeThrough;
         undo.record(() -> {
             isEnabled = wasEnabled;
+            isForgetting = wasForgetting;
             completeThrough = markedThrough;
         });
     }
 
     void enable() {
         isEnabled = true;
+    }
+
+    /** Starts or stops forgetting every id with its session. */
+    void forget(boolean isOn) {
+        isForgetting = isOn;
+        if (isOn) {
+            List.copyOf(byId.keySet()).forEach(this::remove);
+            completeThrough = Long.MAX_VALUE;
+        }
     }
 
     boolean isEnabled() {
@@ -78,7 +92,7 @@ final class ExpiredClients {
     }
 
     void add(Session expired) {
-        if (!isEnabled || expired.isBlank()) {
+        if (!isEnabled || isForgetting || expired.isBlank()) {
             return;
         }
         Client client = new Client(expired.clientId, expired.lastNumber, expired.owner);
@@ -158,12 +172,13 @@ final class ExpiredClients {
         }
     }
 
-    void readFrom(DataInputStream in, boolean wasEnabled) throws IOException {
+    void readFrom(DataInputStream in, boolean wasEnabled, boolean wasForgetting) throws IOException {
         byId.clear();
         byOwner.clear();
         majority = null;
         summedDigest = 0;
         isEnabled = wasEnabled;
+        isForgetting = wasForgetting;
         completeThrough = wasEnabled ? in.readLong() : Long.MAX_VALUE;
         int count = wasEnabled ? in.readInt() : 0;
         if (count < 0 || count > CLIENTS_MAX) {

@@ -2,6 +2,7 @@ package io.dsfm.ratis.core.base.replica;
 
 import io.dsfm.ratis.core.base.key.KeyRecord;
 import io.dsfm.ratis.core.base.key.KeyTable;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.InputReader;
@@ -348,6 +349,10 @@ final class InputExecutor {
             return ofOpening(OutcomeKind.FOREIGN_CLIENT, open, 0, 0, 0);
         }
         int sessionsMax = settings.get().sessionsMax();
+        if (cursor.expiredIds == ExpiredIds.FORGOTTEN) {
+            // Downtime keeps a session for its running client, but a new process must get the answer of version 1.1.
+            sessions.dropIfIdle(open, cursor.timestampNanos(), settings.get().sessionTimeoutNanos());
+        }
         Session session = sessions.open(open, cursor.timestampNanos(), sessionsMax);
         if (session == null) {
             return ofOpening(OutcomeKind.SESSIONS_FULL, open, 0, 0, sessionsMax);
@@ -534,6 +539,9 @@ final class InputExecutor {
             skip(skip);
         } else if (input instanceof Input.ChangeOutputLimit change) {
             cursor.outputBytes = change.bytes();
+        } else if (input instanceof Input.ChangeExpiredIds change) {
+            cursor.expiredIds = change.rule();
+            sessions.expired.forget(change.rule() == ExpiredIds.FORGOTTEN);
         } else if (input instanceof Input.ChangeKeyLimits change) {
             keys.limit(change.limits(), cursor.timestampNanos());
         }

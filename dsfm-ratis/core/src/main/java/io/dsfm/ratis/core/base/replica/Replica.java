@@ -3,6 +3,7 @@ package io.dsfm.ratis.core.base.replica;
 import io.dsfm.ratis.core.base.key.KeyStorage;
 import io.dsfm.ratis.core.base.key.KeyTable;
 import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.InputReader;
@@ -412,6 +413,9 @@ public final class Replica implements AutoCloseable {
         if (cursor.outputBytes > 0) {
             digest = Digest64.append(digest, cursor.outputBytes);
         }
+        if (cursor.expiredIds != ExpiredIds.UNLOGGED) {
+            digest = Digest64.append(digest, cursor.expiredIds.code());
+        }
         return keys.isUsed() ? Digest64.append(digest, keys.digest()) : digest;
     }
 
@@ -536,7 +540,7 @@ public final class Replica implements AutoCloseable {
         long digest = in.readLong();
         settings = Settings.readFrom(in);
         sessions.readFrom(in, format);
-        sessions.expired.readFrom(in, hasDowntime());
+        sessions.expired.readFrom(in, hasDowntime(), cursor.expiredIds == ExpiredIds.FORGOTTEN);
         timers.readFrom(in);
         return digest;
     }
@@ -635,6 +639,10 @@ public final class Replica implements AutoCloseable {
     /** Whether the log has had an {@link Input.Downtime}. */
     public boolean hasDowntime() {
         return cursor.outages.isRecorded();
+    }
+
+    public ExpiredIds expiredIds() {
+        return cursor.expiredIds;
     }
 
     public IdleSessions idleSessions() {

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.core.base.replica;
 
 import io.dsfm.ratis.core.base.log.Eras;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.Outages;
 import io.dsfm.ratis.core.base.outcome.Response;
@@ -45,6 +46,8 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
     boolean hasAudiences;
     /** The group's output limit, or 0 until the log has one. */
     int outputBytes;
+
+    ExpiredIds expiredIds = ExpiredIds.UNLOGGED;
 
     /** The parts of log time so far that were downtime. */
     Outages outages = Outages.UNRECORDED;
@@ -106,7 +109,7 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
     }
 
     SnapshotFormat.Flags flags() {
-        return new SnapshotFormat.Flags(isEraNew, hasAudiences, outages, outputBytes);
+        return new SnapshotFormat.Flags(isEraNew, hasAudiences, outages, outputBytes, expiredIds);
     }
 
     void flags(SnapshotFormat.Flags flags) {
@@ -114,6 +117,7 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
         hasAudiences = flags.hasAudiences();
         outages = flags.outages();
         outputBytes = flags.outputBytes();
+        expiredIds = flags.expiredIds();
     }
 
     private void moveTo(SnapshotHeader target) {

@@ -124,19 +124,30 @@ class SessionTable {
         }
     }
 
-    /** Drops a session that is at the head of its list. */
-    private void drop(Session oldest) {
-        SessionList list = oldest.list;
-        list.remove(oldest);
-        byClient.remove(oldest.clientId);
-        expired.add(oldest);
+    /** Drops another process's session if it has been idle for longer than the timeout, counting downtime too. */
+    void dropIfIdle(Input.OpenSession opening, long nowNanos, long timeoutNanos) {
+        Session session = byClient.get(opening.clientId());
+        if (session == null || (session.isOpen() && session.openedBy == opening.correlationId())) {
+            return;
+        }
+        if (nowNanos - session.lastHeardNanos > timeoutNanos) {
+            drop(session);
+        }
+    }
+
+    private void drop(Session session) {
+        SessionList list = session.list;
+        Session before = session.earlier;
+        list.remove(session);
+        byClient.remove(session.clientId);
+        expired.add(session);
         sum();
-        summed -= oldest.summedDigest;
+        summed -= session.summedDigest;
         if (undo.isRecording()) {
             undo.record(() -> {
-                byClient.put(oldest.clientId, oldest);
-                list.putAfter(null, oldest);
-                onChange(oldest);
+                byClient.put(session.clientId, session);
+                list.putAfter(before, session);
+                onChange(session);
             });
         }
     }

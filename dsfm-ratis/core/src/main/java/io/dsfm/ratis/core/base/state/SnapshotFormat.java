@@ -1,6 +1,7 @@
 package io.dsfm.ratis.core.base.state;
 
 import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.log.Outages;
 import java.io.DataInputStream;
@@ -33,8 +34,12 @@ public enum SnapshotFormat {
     /** Precedes it, with the outages, once the log has had a downtime. The expired clients then follow the sessions. */
     private static final int OUTAGES = 104;
 
+    /** Precedes it, together with the rule's code, once the log has a rule for expired client ids. */
+    private static final int EXPIRED_IDS = 108;
+
     /** The state that is stored as optional numbers before the format number. */
-    public record Flags(boolean isEraNew, boolean hasAudiences, Outages outages, int outputBytes) {}
+    public record Flags(
+            boolean isEraNew, boolean hasAudiences, Outages outages, int outputBytes, ExpiredIds expiredIds) {}
 
     private final int number;
 
@@ -68,6 +73,10 @@ public enum SnapshotFormat {
             out.writeInt(OUTPUT_LIMIT);
             out.writeInt(flags.outputBytes());
         }
+        if (flags.expiredIds() != ExpiredIds.UNLOGGED) {
+            out.writeInt(EXPIRED_IDS);
+            out.writeInt(flags.expiredIds().code());
+        }
         out.writeInt(number);
     }
 
@@ -99,7 +108,12 @@ public enum SnapshotFormat {
             outputBytes = in.readInt();
             number = in.readInt();
         }
-        onFlags.accept(new Flags(isEraNew, hasAudiences, outages, outputBytes));
+        ExpiredIds expiredIds = ExpiredIds.UNLOGGED;
+        if (number == EXPIRED_IDS) {
+            expiredIds = readExpiredIds(in);
+            number = in.readInt();
+        }
+        onFlags.accept(new Flags(isEraNew, hasAudiences, outages, outputBytes, expiredIds));
         for (SnapshotFormat format : values()) {
             if (format.number == number) {
                 return format;
@@ -107,5 +121,13 @@ public enum SnapshotFormat {
         }
         throw new IOException("unknown snapshot format: format=" + number + ", accepted: 1 to "
                 + values()[values().length - 1].number);
+    }
+
+    private static ExpiredIds readExpiredIds(DataInputStream in) throws IOException {
+        try {
+            return ExpiredIds.of(in.readInt());
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.core.base.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.base.log.Batches;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.core.base.outcome.Outcome;
@@ -82,6 +83,20 @@ final class DowntimeTest {
         assertThat(restored.tryOpen(highest).detail()).isEqualTo(Outcome.MAY_BE_FORGOTTEN);
         // A process that only looks must not make the id appear new to the next one.
         assertThat(restored.tryOpen(highest).detail()).isEqualTo(Outcome.MAY_BE_FORGOTTEN);
+    }
+
+    @Test
+    void forgettingCoversTheIdsThatHaveExpiredBeforeAndLastsThroughASnapshot() throws IOException {
+        outage(0);
+        useAndExpire(1);
+        driver.execute(new Batches().add(new Input.ChangeExpiredIds(ExpiredIds.FORGOTTEN)));
+        Driver restored = new Driver(Driver.restored(new Counters.InTree(), driver.snapshot()));
+        restored.advance(2 * TIMEOUT);
+
+        assertThat(restored.tryOpen(1).number()).isZero();
+        restored.submit(2, restored.open(2), 1, INPUT);
+        restored.advance(TIMEOUT + 1);
+        assertThat(restored.tryOpen(2)).returns(0L, Outcome::number).returns(0L, Outcome::detail);
     }
 
     private void useAndExpire(long clientId) {

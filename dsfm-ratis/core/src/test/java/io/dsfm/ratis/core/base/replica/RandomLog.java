@@ -1,6 +1,7 @@
 package io.dsfm.ratis.core.base.replica;
 
 import io.dsfm.ratis.core.base.log.Batches;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.KeyFormat;
@@ -54,6 +55,9 @@ public final class RandomLog {
         }
         if (hasDowntime && random.nextInt(25) == 0) {
             batch.add(new Input.Downtime(random.nextInt(400)));
+        }
+        if (hasDowntime && random.nextInt(60) == 0) {
+            batch.add(new Input.ChangeExpiredIds(random.nextBoolean() ? ExpiredIds.FORGOTTEN : ExpiredIds.REMEMBERED));
         }
         InputBatch built = batch.build(term, index, nowNanos);
         return new Entry(built, model.execute(built));

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core.base.replica;
 
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.KeyLimits;
@@ -64,6 +65,7 @@ public final class SequentialModel {
     private final List<long[]> outages = new ArrayList<>();
 
     private final Map<Long, ModelSession> expired = new HashMap<>();
+    private boolean forgetsExpiredIds;
     private long sessionsOpened;
     private long sessionsClosed;
     private long sequence;
@@ -102,6 +104,9 @@ public final class SequentialModel {
                 fire(fire, lines);
             } else if (input instanceof Input.ChangeSettings change) {
                 settings = change.settings();
+            } else if (input instanceof Input.ChangeExpiredIds change) {
+                forgetsExpiredIds = change.rule() == ExpiredIds.FORGOTTEN;
+                expired.keySet().removeIf(client -> forgetsExpiredIds);
             } else if (input instanceof Input.ChangeKeyLimits change) {
                 keyLimits = change.limits();
                 expireKeys();
@@ -120,7 +125,7 @@ public final class SequentialModel {
 
     private void drop(Predicate<ModelSession> isDropped) {
         sessions.forEach((client, session) -> {
-            if (isDropped.test(session) && !outages.isEmpty()) {
+            if (isDropped.test(session) && !outages.isEmpty() && !forgetsExpiredIds) {
                 expired.put(client, session);
             }
         });
@@ -257,6 +262,12 @@ public final class SequentialModel {
         ModelSession earlier = session == null ? expired.get(open.clientId()) : session;
         if (earlier != null && !isTheirs(earlier, open.owner())) {
             return line(OutcomeKind.FOREIGN_CLIENT, open.clientId(), 0, 0, open.correlationId(), null);
+        }
+        boolean isNewProcess = session != null && (session.id == 0 || session.openedBy != open.correlationId());
+        if (forgetsExpiredIds && isNewProcess && nowNanos - session.heardNanos > settings.sessionTimeoutNanos()) {
+            sessions.remove(open.clientId());
+            session = null;
+            earlier = null;
         }
         if ((session == null || session.id == 0) && isFullFor(open.owner())) {
             return line(

@@ -13,6 +13,7 @@ import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.stored.directory.Ancestors;
+import io.dsfm.ratis.stored.directory.InheritedCallers;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -22,6 +23,7 @@ import java.util.function.Predicate;
  * <p>Threading: messages on any thread; {@link #tick} on the tick thread.
  *
  * @param hasNeverVoted whether a node has certainly never voted in this group. Called only on the leader
+ * @param predatesNames whether a node runs version 1.1 or earlier, in which a certificate alone names no caller
  */
 public record JoinProtocol(
         ProgressSender sender,
@@ -30,7 +32,9 @@ public record JoinProtocol(
         Members members,
         ReportedVoters reportedVoters,
         RaftStatus log,
-        Predicate<String> hasNeverVoted) {
+        Predicate<String> hasNeverVoted,
+        InheritedCallers inheritedCallers,
+        Predicate<String> predatesNames) {
 
     /** Polls on every tick until this node participates, and then on slow ticks until it knows the group id. */
     public void tick(boolean isSlowTick) {
@@ -54,6 +58,10 @@ public record JoinProtocol(
             join.onFounders(Set.copyOf(reply.getFoundersList()));
         }
         join.onAncestors(new Ancestors(reply.getGroupId(), reply.getAncestorsList()));
+        boolean isEarlierGroup = reply.getStatus() == Peer.JoinReply.Status.FULL && predatesNames.test(from);
+        if (!join.isParticipating() && (isEarlierGroup || reply.getInheritedAnonymousClients())) {
+            inheritedCallers.onAnonymousGroup();
+        }
         MembershipVersion version = reply.hasMembership() ? MembershipVersion.decode(reply.getMembership()) : null;
         // A node that starts fresh needs no quorum. A founder that has lost data since does.
         boolean startsFresh = reply.getCountedRequester() && !join.isRejoining();
@@ -86,7 +94,10 @@ public record JoinProtocol(
         JoinRule.Reply reply = join.reply(
                 poll.getDirectoryId(), leads && hasNeverVoted.test(from), leads ? term : log.term(), last, leads);
         MembershipVersion version = members.version();
-        var message = encode(reply).setPollId(poll.getPollId()).addAllAncestors(join.ancestors());
+        var message = encode(reply)
+                .setPollId(poll.getPollId())
+                .addAllAncestors(join.ancestors())
+                .setInheritedAnonymousClients(inheritedCallers.areAnonymous());
         if (poll.getAcceptsFounders() && join.founders().contains(poll.getDirectoryId())) {
             sender.send(from, Peer.Notice.newBuilder().setJoinReply(message.addAllFounders(join.founders())));
         } else if (reply.countedRequester() || version != null || members.contains(from)) {

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.replica.IdleSessions;
 import io.dsfm.ratis.node.instance.Progress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,8 @@ final class DowntimeTracker {
 
     private static final long NO_TERM = -1;
 
+    private final BooleanSupplier forgetsExpiredIds;
+
     /** The term of the last entry that this node appended. */
     private long loggedTerm = NO_TERM;
 
@@ -51,6 +54,11 @@ final class DowntimeTracker {
     private long quietNanos;
     /** The uptime since downtime that no result depended on was last forgotten. */
     private long rememberedNanos;
+
+    /** If {@code forgetsExpiredIds}, the expiry of a client id needs no downtime in the log. */
+    DowntimeTracker(BooleanSupplier forgetsExpiredIds) {
+        this.forgetsExpiredIds = forgetsExpiredIds;
+    }
 
     /** Accounts for the time since the last call. {@code realNanos} is from a monotonic clock. */
     synchronized void observe(long term, long logNanos, long realNanos, boolean isServing) {
@@ -131,12 +139,13 @@ final class DowntimeTracker {
         return null;
     }
 
-    private static boolean sessionsNeedFirst(IdleSessions idle, long lengthNanos, long nowNanos, long timeoutNanos) {
+    private boolean sessionsNeedFirst(IdleSessions idle, long lengthNanos, long nowNanos, long timeoutNanos) {
         long marginNanos = timeoutNanos / TIMEOUT_DIVISOR;
         // After an outage, a client needs time to find the leader.
         boolean isExpiredByOutage =
                 lengthNanos >= marginNanos && nowNanos - idle.openHeardNanos() >= timeoutNanos - marginNanos;
-        boolean isResumableExpired = nowNanos - idle.resumableHeardNanos() > timeoutNanos;
+        boolean isResumableExpired =
+                !forgetsExpiredIds.getAsBoolean() && nowNanos - idle.resumableHeardNanos() > timeoutNanos;
         return isExpiredByOutage || isResumableExpired || idle.isCrowded();
     }
 

@@ -86,7 +86,7 @@ public final class InputPath {
 
     private volatile boolean isRecheckPending;
 
-    private final DowntimeTracker downtime = new DowntimeTracker();
+    private final DowntimeTracker downtime;
     private volatile BooleanSupplier admitsInputs = () -> true;
     private volatile BooleanSupplier supportsDowntime = () -> false;
     /** When the last append began. */
@@ -119,6 +119,7 @@ public final class InputPath {
         this.inputsPerEntry = registry.histogram("input.inputsPerEntry");
         this.versions = new VersionBarrier(execution, nanoClock);
         this.timers = leaderInputs.timers();
+        this.downtime = new DowntimeTracker(leaderInputs::forgetsExpiredIds);
         this.checkpoints = new CheckpointWriter(execution);
         this.waiting = new InputQueue(limits, HeapShare.bytes());
         this.duty = new DutyThread(
@@ -471,10 +472,17 @@ public final class InputPath {
     }
 
     /** Leaves a version marker or a decision in first place, and a checkpoint in last. */
-    private static List<Input> withDowntime(List<Input> planned, Input.Downtime outage) {
+    private List<Input> withDowntime(List<Input> planned, Input.Downtime outage) {
         List<Input> own = new ArrayList<>(planned);
         boolean hasCheckpoint = own.get(own.size() - 1) instanceof Input.Checkpoint;
-        own.add(hasCheckpoint ? own.size() - 1 : own.size(), outage);
+        int end = hasCheckpoint ? own.size() - 1 : own.size();
+        own.add(end, outage);
+        // The first downtime starts the memory of expired client ids, which this entry's clients could already see.
+        Progress reached = execution.progress();
+        Input rule = reached.hasDowntime() ? null : leaderInputs.dueExpiredIds(reached);
+        if (rule != null) {
+            own.add(end, rule);
+        }
         return own;
     }
 

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.request.input;
 
+import io.dsfm.ratis.core.base.log.CallerMark;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.log.Settings;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what the leader itself puts into an entry: the timestamp, changed settings and due timers.
@@ -24,6 +27,7 @@ public final class LeaderInputs {
     private final TimerTrigger timers;
     private final InFlightInput settingsChange = new InFlightInput();
     private final InFlightInput outputLimitChange = new InFlightInput();
+    private final InFlightInput expiredIdsChange = new InFlightInput();
     private final InFlightInput keyLimitsChange = new InFlightInput();
     /** Whether the last limits that this node appended record the text of keys. */
     private boolean hasAppendedTextLimits;
@@ -33,6 +37,10 @@ public final class LeaderInputs {
     private BooleanSupplier isWayBackClosed = () -> false;
     /** Whether this node has led the group before its first input, so that no earlier version of DSFM has served it. */
     private boolean hasLedNewGroup;
+
+    private boolean forgetsExpiredIds;
+    private BooleanSupplier mayLogExpiredIds = () -> false;
+    private Supplier<@Nullable CallerMark> callers = () -> CallerMark.NONE;
 
     /**
      * Creates the source of the leader's inputs.
@@ -61,6 +69,21 @@ public final class LeaderInputs {
         isWayBackClosed = isClosed;
     }
 
+    /** Makes this node's rule for expired client ids the group's if it leads, and while {@code isAllowed}. Call it before the start. */
+    public void logExpiredIds(boolean isForgetting, BooleanSupplier isAllowed) {
+        forgetsExpiredIds = isForgetting;
+        mayLogExpiredIds = isAllowed;
+    }
+
+    /** Puts a mark into the settings, which wait while it is null. Call it before the start. */
+    public void markCallers(Supplier<@Nullable CallerMark> mark) {
+        callers = mark;
+    }
+
+    boolean forgetsExpiredIds() {
+        return forgetsExpiredIds;
+    }
+
     TimerTrigger timers() {
         return timers;
     }
@@ -76,8 +99,32 @@ public final class LeaderInputs {
 
     void addDue(List<Input> own) {
         Progress reached = execution.progress();
-        Settings wanted =
-                settings.keepingAtLeast(OutputLimit.bufferBytesMin(outputBytes, reached.declaredOutputBytes()));
+        CallerMark mark = callers.get();
+        // The output limit waits too, because without a mark it shows a group that names its clients.
+        if (mark != null) {
+            addLimits(own, reached, mark);
+        }
+        // A log without downtime forgets anyway, and earlier versions can still read it.
+        Input rule = reached.hasDowntime() ? dueExpiredIds(reached) : null;
+        if (rule != null && expiredIdsChange.tryBegin(reached.index())) {
+            own.add(rule);
+        }
+        timers.addIfDue(own, reached);
+    }
+
+    /** Returns the rule for expired client ids that a log with downtime lacks, or null. */
+    @Nullable
+    Input dueExpiredIds(Progress reached) {
+        boolean isInEffect = forgetsExpiredIds == (reached.expiredIds() == ExpiredIds.FORGOTTEN);
+        if (isInEffect || !mayLogExpiredIds.getAsBoolean()) {
+            return null;
+        }
+        return new Input.ChangeExpiredIds(forgetsExpiredIds ? ExpiredIds.FORGOTTEN : ExpiredIds.REMEMBERED);
+    }
+
+    private void addLimits(List<Input> own, Progress reached, CallerMark mark) {
+        Settings wanted = mark.applyTo(
+                settings.keepingAtLeast(OutputLimit.bufferBytesMin(outputBytes, reached.declaredOutputBytes())));
         boolean needsSettings = reached.index() == 0 || !reached.settings().equals(wanted);
         if (needsSettings && settingsChange.tryBegin(reached.index())) {
             own.add(new Input.ChangeSettings(wanted));
@@ -86,7 +133,6 @@ public final class LeaderInputs {
         if (needsOutputLimit(reached) && outputLimitChange.tryBegin(reached.index())) {
             own.add(new Input.ChangeOutputLimit(outputBytes));
         }
-        timers.addIfDue(own, reached);
     }
 
     /** An upgrade alone logs no limit, so that the operator can still go back. */
@@ -142,6 +188,9 @@ public final class LeaderInputs {
                 mayBeDueAgain = true;
             } else if (input instanceof Input.ChangeOutputLimit) {
                 outputLimitChange.end(index);
+                mayBeDueAgain = true;
+            } else if (input instanceof Input.ChangeExpiredIds) {
+                expiredIdsChange.end(index);
                 mayBeDueAgain = true;
             } else if (input instanceof Input.ChangeKeyLimits) {
                 keyLimitsChange.end(index);

@@ -4,6 +4,7 @@ import static io.dsfm.ratis.core.base.replica.IdleSessions.NO_SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.log.Settings;
@@ -23,7 +24,7 @@ final class DowntimeTrackerTest {
 
     private static final KeyLimits KEY_LIMITS = new KeyLimits(300 * SECOND, 1_200 * SECOND, 1 << 20);
 
-    private final DowntimeTracker tracker = new DowntimeTracker();
+    private final DowntimeTracker tracker = new DowntimeTracker(() -> false);
     private long term = 1;
     private long logNanos = 1_000 * SECOND;
     private long realNanos;
@@ -196,6 +197,7 @@ final class DowntimeTrackerTest {
                 Long.MAX_VALUE,
                 1,
                 hasDowntime,
+                ExpiredIds.UNLOGGED,
                 idle);
     }
 

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.key.KeyUsage;
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.core.base.log.KeyLimits;
@@ -120,6 +121,7 @@ abstract class InputPathFixture implements LogWriter {
                 0,
                 version,
                 false,
+                ExpiredIds.UNLOGGED,
                 IdleSessions.NONE);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.InputBatchCodec;
@@ -217,6 +218,7 @@ final class InputPathTest extends InputPathFixture {
                 0,
                 Versions.ANY,
                 false,
+                ExpiredIds.UNLOGGED,
                 IdleSessions.NONE);
 
         assertThat(path.doWork()).isTrue();
@@ -258,6 +260,7 @@ final class InputPathTest extends InputPathFixture {
                 0,
                 Versions.ANY,
                 false,
+                ExpiredIds.UNLOGGED,
                 IdleSessions.NONE);
     }
 

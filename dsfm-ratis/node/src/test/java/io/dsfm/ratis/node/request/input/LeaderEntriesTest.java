@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.base.key.KeyUsage;
 import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.core.base.log.KeyFormat;
@@ -149,6 +150,7 @@ final class LeaderEntriesTest extends InputPathFixture {
                 0,
                 2,
                 false,
+                ExpiredIds.UNLOGGED,
                 IdleSessions.NONE);
         level = null;
         assertThat(path.doWork()).isFalse();

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.request.input;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.ExpiredIds;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.log.Settings;
@@ -67,6 +68,7 @@ final class LeaderInputsTest {
                     0,
                     1,
                     false,
+                    ExpiredIds.UNLOGGED,
                     IdleSessions.NONE);
         }
 
