@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row that holds an export's checkpoint. Its {@code epoch} is the fence: every transaction starts by updating the row
@@ -32,6 +33,9 @@ final class PositionTable {
 
     /** Whether a crash of the database would lose the position, but not the effects of the results before it. */
     private boolean isLessDurable;
+
+    /** Null unless a crash would lose both, and once this connection has written the record. */
+    private @Nullable StartRecord start;
 
     private boolean exists;
     private long epoch;
@@ -105,7 +109,9 @@ final class PositionTable {
                         + " {revision} BIGINT NOT NULL, {group_id} VARCHAR(16), {sequence} BIGINT NOT NULL,"
                         + " {chain_digest} VARCHAR(16), {last_event} BIGINT NOT NULL",
                 COLUMNS);
-        isLessDurable = !table.unloggedParts().isEmpty() && !target.isUnlogged();
+        boolean isUnlogged = !table.unloggedParts().isEmpty();
+        isLessDurable = isUnlogged && !target.isUnlogged();
+        start = isUnlogged && !isLessDurable ? new StartRecord(table, name, target) : null;
         if (!session.transact(this::hasRow)) {
             try {
                 session.transact(() -> table.run(INSERT, name));
@@ -184,6 +190,23 @@ final class PositionTable {
             }
         } catch (SQLException e) {
             throw unlessDropped(e);
+        }
+    }
+
+    /** Checks and records the start of a read model, in the transaction of its first batch. See {@link StartRecord}. */
+    void onFirstBatch(long firstSequence, boolean hadPosition) throws SQLException, SinkException {
+        if (start != null) {
+            start.requireComplete(firstSequence, hadPosition);
+            start.write(firstSequence);
+            start = null;
+        }
+    }
+
+    /** Records that a read model has started, if an earlier version did that, or its tables were still logged. */
+    void onResumed() throws SQLException {
+        if (start != null) {
+            start.write(StartRecord.UNKNOWN);
+            start = null;
         }
     }
 
