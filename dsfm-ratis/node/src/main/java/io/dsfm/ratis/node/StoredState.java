@@ -91,7 +91,6 @@ record StoredState(
                     directory, past(config, joinState), nodes.size(), nodes.indexOf(config.node()), firstRequestId);
             JoinCoordinator join = new JoinCoordinator(
                     config, directory, joinState, isJoining, recovery, network::refusal, firstRequestId);
-            Optional.ofNullable(checked.log().torn()).ifPresent(recovery::onTorn);
             Optional.ofNullable(checked.damage()).ifPresent(join::onDamage);
             RestoredTerm restoredTerm = RestoredTerm.start(raft, Instant.now().getEpochSecond());
             VoteBackupFile votes = VoteBackupFile.start(directory, raft.segments());

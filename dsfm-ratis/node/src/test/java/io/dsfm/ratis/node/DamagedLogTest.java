@@ -11,10 +11,15 @@ import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.election.VoteRule.Verdict;
+import io.dsfm.ratis.raft.segment.RecordReader;
+import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.StoredLogEnd;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.FileTree;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +30,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -37,7 +45,11 @@ final class DamagedLogTest {
     private static final Limits SMALL_ENTRIES =
             new Limits(1 << 10, 4 << 10, 4 << 10, 2_048, 4, 65_536, 65_536, 10_000, 16 << 20);
     private static final Snapshots SMALL_SEGMENTS = new Snapshots(1_000_000, 1L << 30, 2, 64 << 10);
-    private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final int SECTOR_BYTES = 512;
+
+    // Stamps in log-synced, as version 1.2 writes them.
+    private static final long OPEN = 1L << 40;
+    private static final long TORN = -2;
 
     @TempDir
     private Path directory;
@@ -197,27 +209,145 @@ final class DamagedLogTest {
         }
     }
 
+    /** What a power cut has left of the last write. */
+    enum Tear {
+        FIRST_SECTORS,
+        SHORT_FILE,
+        FIRST_SECTOR_MISSING,
+        MIDDLE_SECTOR_MISSING,
+        IN_NEW_SEGMENT,
+        NEW_SEGMENT_WITHOUT_HEADER,
+        ALREADY_DROPPED_BY_VERSION_1_2
+    }
+
     @Test
-    void aTornWriteRestrictsVotesAcrossRestartsButNeedsNoOperator() throws Exception {
+    void aMajorityServesAfterATornWriteOfAnyShape() throws Exception {
         try (TestGroup group = start("plain", "plain", "plain")) {
-            submit(group, 10);
-            stopAll(group);
-            for (String node : NODES) { // as after a power failure
-                Path open = last(group, node);
-                Files.write(open, Arrays.copyOfRange(Files.readAllBytes(open), 8, 30), StandardOpenOption.APPEND);
-                Files.delete(directory.resolve(node).resolve("stopped-in-order"));
-                Files.delete(directory.resolve(node).resolve("log-synced"));
+            submit(group, 1);
+            group.awaitCaughtUp();
+            EntryId recorded = lastEntry(group, "n1");
+            group.stop("n3");
+
+            for (Tear tear : Tear.values()) {
+                submit(group, 2);
+                group.stop("n2");
+                cutPower(group, "n1", recorded);
+                EntryId stored = tear(group, "n1", tear);
+
+                NodeParts back = group.start("n1").parts();
+
+                assertThat(back.log().lastEntry()).as("%s", tear).isEqualTo(stored);
+                assertThat(back.group().recovery().isRecovering()).as("%s", tear).isFalse();
+                group.start("n2");
             }
+            assertHealthy(group, "n1");
+            assertThat(damaged("n1").count()).isZero();
+        }
+    }
+
+    @Test
+    void aSingleNodeWithoutStoredResultsStartsAfterReorderedSectors() throws Exception {
+        try (TestGroup group = start("plain")) {
+            submit(group, 3);
+            cutPower(group, "n1", lastEntry(group, "n1"));
+            tear(group, "n1", Tear.FIRST_SECTOR_MISSING);
+            FileTree.delete(directory.resolve("n1").resolve("stream"));
 
             group.start("n1");
-            group.stop("n1");
+
+            assertHealthy(group, "n1");
+        }
+    }
+
+    /** The other two nodes can commit an entry while this node is still writing it. */
+    @Test
+    void aMajorityServesAlthoughTheResultsOfATornWriteWereStored() throws Exception {
+        try (TestGroup group = start("plain", "plain", "plain")) {
+            submit(group, 1);
+            group.awaitCaughtUp();
+            EntryId recorded = lastEntry(group, "n1");
+            submit(group, 5);
+            stopAll(group);
+            writeRecord("n1", recorded, OPEN);
+            Path open = last(group, "n1");
+            byte[] bytes = Files.readAllBytes(open);
+            Arrays.fill(bytes, 6 * SECTOR_BYTES, 7 * SECTOR_BYTES, (byte) 0);
+            Files.write(open, bytes);
+
             NodeParts back = group.start("n1").parts();
 
             EntryId last = back.log().lastEntry();
-            assertThat(back.group().recovery().judge(last.index(), last)).isEqualTo(Verdict.BELOW_FLOOR);
-            group.startAllOf("n2", "n3");
+            assertThat(back.group().recovery().judge(last.index(), last)).isEqualTo(Verdict.BEHIND_WATERMARK);
+            group.start("n2");
             assertHealthy(group, "n1");
         }
+    }
+
+    @Test
+    void moreEntriesAfterAHoleThanOneWriteHoldsAreDamage() throws Exception {
+        try (TestGroup group = start("plain", "plain", "plain")) {
+            submit(group, 3);
+            stopAll(group);
+            writeRecord("n1", new EntryId(1, 0), OPEN);
+            EntryId stored = StoredLogEnd.of(raft(group, "n1"));
+            byte[] writes = records(stored, SegmentFile.UNSYNCED_ENTRIES_MAX + 1);
+            Arrays.fill(writes, 0, SECTOR_BYTES, (byte) 0);
+            Files.write(last(group, "n1"), writes, StandardOpenOption.APPEND);
+
+            NodeParts back = group.start("n1").parts();
+
+            assertThat(back.group().recovery().judge(1_000, new EntryId(100, 1_000)))
+                    .isEqualTo(Verdict.VOTER_RECOVERING);
+        }
+    }
+
+    /** Adds the remains of a write to a stopped node's log, and returns the last entry before that write. */
+    private EntryId tear(TestGroup group, String node, Tear tear) throws IOException {
+        EntryId stored = StoredLogEnd.of(raft(group, node));
+        List<SegmentName> segments = SegmentName.in(raft(group, node).segments());
+        SegmentName open = segments.get(segments.size() - 1);
+        Path file = open.path();
+        if (tear == Tear.IN_NEW_SEGMENT || tear == Tear.NEW_SEGMENT_WITHOUT_HEADER) {
+            Files.move(file, open.endingAt(stored.index()).path());
+            file = SegmentName.open(file.getParent(), stored.index() + 1).path();
+            Files.writeString(file, tear == Tear.IN_NEW_SEGMENT ? RecordReader.HEADER : "");
+        }
+
+        byte[] write = records(stored, SegmentFile.UNSYNCED_ENTRIES_MAX);
+        int second = SECTOR_BYTES - (int) (Files.size(file) % SECTOR_BYTES);
+        switch (tear) {
+            case FIRST_SECTORS, IN_NEW_SEGMENT -> Arrays.fill(write, second + SECTOR_BYTES, write.length, (byte) 0);
+            case SHORT_FILE -> write = Arrays.copyOf(write, second);
+            case FIRST_SECTOR_MISSING -> Arrays.fill(write, 0, second, (byte) 0);
+            case MIDDLE_SECTOR_MISSING -> Arrays.fill(write, second, second + SECTOR_BYTES, (byte) 0);
+            case NEW_SEGMENT_WITHOUT_HEADER -> Arrays.fill(write, (byte) 0);
+            case ALREADY_DROPPED_BY_VERSION_1_2 -> {
+                write = new byte[0];
+                writeRecord(node, new EntryId(stored.term(), stored.index() + 1), TORN);
+            }
+        }
+        Files.write(file, write, StandardOpenOption.APPEND);
+        return stored;
+    }
+
+    /** Returns the records that could follow an entry. Each spans more than two sectors. */
+    private static byte[] records(EntryId after, int count) throws IOException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (int i = 1; i <= count; i++) {
+            ByteArrayOutputStream record = new ByteArrayOutputStream();
+            LogEntryProto.newBuilder()
+                    .setTerm(after.term())
+                    .setIndex(after.index() + i)
+                    .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
+                            .setLogData(ByteString.copyFromUtf8("x".repeat(3 * SECTOR_BYTES))))
+                    .build()
+                    .writeDelimitedTo(record);
+            CRC32C checksum = new CRC32C();
+            checksum.update(record.toByteArray());
+            record.writeTo(all);
+            new DataOutputStream(all).writeInt((int) checksum.getValue());
+        }
+        return all.toByteArray();
     }
 
     @Test
@@ -239,9 +369,7 @@ final class DamagedLogTest {
 
             EntryId last = torn.log().lastEntry();
             assertThat(last).as("the entries after the record stay").isGreaterThanOrEqualTo(stored);
-            assertThat(torn.group().recovery().judge(last.index(), last))
-                    .as("the torn entry may have been acknowledged")
-                    .isEqualTo(Verdict.BELOW_FLOOR);
+            assertThat(torn.group().recovery().isRecovering()).isFalse();
 
             cutPower(group, victim, recorded);
             Files.write(last(group, victim), new byte[(int) Files.size(last(group, victim))]);
@@ -255,13 +383,16 @@ final class DamagedLogTest {
         }
     }
 
-    /** Stops a node, and leaves a valid {@code log-synced} from another boot. */
+    /** Stops a node, and leaves a {@code log-synced} of a log that was not closed. */
     private void cutPower(TestGroup group, String node, EntryId recorded) throws IOException {
         group.stop(node);
+        writeRecord(node, recorded, OPEN);
+    }
+
+    private void writeRecord(String node, EntryId recorded, long stamp) throws IOException {
         Files.deleteIfExists(directory.resolve(node).resolve("stopped-in-order"));
-        long otherBoot = 1L << 40;
         ByteBuffer bytes = ByteBuffer.allocate(4 * Long.BYTES);
-        bytes.putLong(recorded.term()).putLong(recorded.index()).putLong(otherBoot);
+        bytes.putLong(recorded.term()).putLong(recorded.index()).putLong(stamp);
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.array(), 0, bytes.position());
         bytes.putLong(checksum.getValue());
@@ -399,9 +530,11 @@ final class DamagedLogTest {
     }
 
     private List<Path> segments(TestGroup group, String node) throws IOException {
-        RaftDirectory raft =
-                RaftDirectory.of(directory.resolve(node), group.config(node).group());
-        return SegmentName.in(raft.segments()).stream().map(SegmentName::path).toList();
+        return SegmentName.in(raft(group, node).segments()).stream().map(SegmentName::path).toList();
+    }
+
+    private RaftDirectory raft(TestGroup group, String node) {
+        return RaftDirectory.of(directory.resolve(node), group.config(node).group());
     }
 
     private Path last(TestGroup group, String node) throws IOException {

@@ -7,7 +7,6 @@ import io.dsfm.ratis.cli.common.DsfmCommand;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.release.Watermark;
-import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.backup.RecoverableData;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.StoppedDirectory;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Option;
         name = "force-recovery",
         description = {
             "Lets a crashed node vote without waiting for a lost node.",
-            "At release levels 'covered' and 'local', a group whose majority crashed may wait for all nodes, because any of them may hold the only copy of a released result. A torn write can cause the same wait at 'committed'. This command gives up such results.",
+            "At release levels 'covered' and 'local', a group whose majority crashed may wait for all nodes, because any of them may hold the only copy of a released result. This command gives up such results.",
             "Stop the surviving nodes first, and run it on enough of them to form a majority. Without --accept-loss, it only explains the risk."
         })
 public final class ForceRecoveryCommand extends DsfmCommand {
@@ -66,9 +65,8 @@ public final class ForceRecoveryCommand extends DsfmCommand {
             print("nothing to do: " + node + " is already marked as shut down gracefully");
             return;
         }
-        if (config.release() == NodeConfig.Release.COMMITTED && !new SyncedEntryFile(directory).isTorn()) {
-            print("nothing to do: at release level 'committed', " + node + " votes without waiting for other nodes,"
-                    + " unless its next start finds a torn write; in that case, stop it and run this again");
+        if (config.release() == NodeConfig.Release.COMMITTED) {
+            print("nothing to do: at release level 'committed', " + node + " votes without waiting for other nodes");
             return;
         }
         print("The log of " + node + " ends at index " + data.last().index() + " (" + RecoverCommand.time(data)

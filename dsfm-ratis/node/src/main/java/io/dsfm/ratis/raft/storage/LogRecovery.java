@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * Checks the log before it is opened. It makes the log's end durable, removes damage that a snapshot covers, truncates a torn
  * write, and reports any other damage without changing it.
  *
- * <p>Damage at the end of the log can look like a torn write. The {@link SyncedEntryFile} and the stored results usually tell
- * them apart. Where they do not, the node must vote as if it had acknowledged the torn entries.
+ * <p>Damage at the end of the log can look like a torn write. It counts as damage if the {@link SyncedEntryFile} says that the
+ * entry was durable, or if the entries after it cannot belong to the same write. Otherwise the write was never acknowledged.
  *
  * <p>Threading: one thread, before the node starts.
  *
@@ -58,13 +58,9 @@ public record LogRecovery(
      * What the log lacks.
      *
      * @param missing the last released result if it may be missing from the log, otherwise {@link Watermark#NONE}
-     * @param torn the last entry of a torn write that the node may have acknowledged, or null
      * @param damage the damage that only other nodes can repair, or null
      */
-    public record Outcome(
-            Watermark missing,
-            @Nullable EntryId torn,
-            @Nullable LogDamage damage) {}
+    public record Outcome(Watermark missing, @Nullable LogDamage damage) {}
 
     /**
      * Checks the log, and repairs what needs no other node.
@@ -76,7 +72,7 @@ public record LogRecovery(
         EntryId covered = group.newestSnapshot();
         boolean isNew = covered.index() < 0 && newest.index() < 0 && (!Files.isDirectory(current) || isEmpty(current));
         if (isNew) {
-            return new Outcome(Watermark.NONE, null, null); // the node crashed during its first start
+            return new Outcome(Watermark.NONE, null); // the node crashed during its first start
         }
 
         StoredVote vote = StoredVote.read(current);
@@ -92,7 +88,9 @@ public record LogRecovery(
 
         SegmentSurvey log = SegmentSurvey.of(current, covered.index());
         // The newest snapshot is verified only if the log cannot do without it.
-        if (findDamage(log, covered, record) != null || InterruptedPurge.isPending(current, covered)) {
+        if (findDamage(log, covered, record) != null
+                || hasCoveredHole(log, covered)
+                || InterruptedPurge.isPending(current, covered)) {
             covered = newestIntactSnapshot();
             log = removeCoveredDamage(covered, record);
         }
@@ -105,12 +103,15 @@ public record LogRecovery(
 
         LogDamage damage = findDamage(log, covered, record);
         if (damage != null) {
-            return new Outcome(releasedAfter(covered, vote), null, withSnapshots(damage, covered));
+            return new Outcome(releasedAfter(covered, vote), withSnapshots(damage, covered));
         }
 
         EntryId last = log.lastIndex() > covered.index() ? new EntryId(log.lastTerm(), log.lastIndex()) : covered;
-        EntryId torn = repairEnd(log, last, record, vote);
-        if (torn == null && InterruptedPurge.deletesAll(current, covered)) {
+        synced.resetTo(last);
+        if (log.tornWrite() != null) {
+            truncate(log.tornWrite());
+        }
+        if (InterruptedPurge.deletesAll(current, covered)) {
             synced.discard(); // the start deletes entries that the record may name
         }
         if (newest.index() > last.index()) {
@@ -121,7 +122,7 @@ public record LogRecovery(
                     newest.index(),
                     newest.sequence());
         }
-        return new Outcome(releasedAfter(last, vote), torn, null);
+        return new Outcome(releasedAfter(last, vote), null);
     }
 
     /** It precedes the survey, which would otherwise see pages that the kernel may drop at any time. */
@@ -187,13 +188,17 @@ public record LogRecovery(
             }
         }
 
-        // A hole near the end of the log looks like a torn write.
-        TornWrite torn = SegmentSurvey.of(group.segments(), covered.index()).tornWrite();
-        if (torn != null && torn.isOutOfOrder() && torn.index() <= covered.index()) {
+        if (hasCoveredHole(SegmentSurvey.of(group.segments(), covered.index()), covered)) {
             List<SegmentName> segments = SegmentName.in(group.segments());
             keepEntriesAfter(covered, segments.get(segments.size() - 1));
         }
         return SegmentSurvey.of(group.segments(), covered.index());
+    }
+
+    /** A hole near the end of the log looks like a torn write, but the entries after the snapshot can stay. */
+    private static boolean hasCoveredHole(SegmentSurvey log, EntryId covered) {
+        TornWrite torn = log.tornWrite();
+        return torn != null && torn.isOutOfOrder() && torn.index() <= covered.index();
     }
 
     /** Replaces a segment with its part from a snapshot's end on, if that can be found. After a crash, this runs again. */
@@ -248,7 +253,7 @@ public record LogRecovery(
         }
 
         long snapshotIndex = group.newestSnapshot().index();
-        long syncedIndex = Math.max(record.syncedIndex(), snapshotIndex);
+        long syncedIndex = Math.max(record.entry().index(), snapshotIndex);
         String from = "entries " + (log.lastIndex() + 1) + " to ";
         if (newest.index() > lastIndex && (isAlone || lastIndex < 0)) {
             return from + newest.index() + " are missing at the end of the log, although their results were released";
@@ -258,41 +263,13 @@ public record LogRecovery(
                     + (syncedIndex > snapshotIndex ? ", according to the file 'log-synced'" : "");
         }
 
+        // Without a record, as after version 1.1, the hole may be of any age.
         TornWrite torn = log.tornWrite();
-        boolean mayBeDamage = torn != null && torn.isOutOfOrder() && !record.isExact();
+        boolean mayBeDamage = torn != null && torn.isOutOfOrder() && record.equals(Found.NOTHING);
         if (mayBeDamage && (newest.index() < 0 ? isAlone : newest.index() >= torn.index())) {
             return "entry " + torn.index() + ", at byte " + torn.keptBytes() + ", followed by complete entries";
         }
         return null;
-    }
-
-    /** Truncates a torn write, and returns the last entry that the node may have lost with this or an earlier one. */
-    private @Nullable EntryId repairEnd(SegmentSurvey log, EntryId last, Found record, StoredVote vote)
-            throws IOException {
-        EntryId doubtful = record.kind() == Kind.TORN ? record.entry() : last;
-        TornWrite torn = log.tornWrite();
-        if (torn != null && !record.isExact()) {
-            // All entries of a segment have one term.
-            long term = torn.keptBytes() > RecordReader.HEADER.length() ? log.lastTerm() : vote.term();
-            doubtful = EntryId.newest(doubtful, new EntryId(term, torn.lastIndex()));
-        }
-
-        boolean isInDoubt = doubtful.compareTo(last) > 0 && !isAlone && !hasCleanShutdown;
-        if (isInDoubt) {
-            synced.onTorn(doubtful);
-            LOG.warn(
-                    "this node may have acknowledged the entries of a torn write; until it has heard from a leader or from"
-                            + " all nodes, it will not lead, or vote for a node that lacks them: last={}, torn={}",
-                    last,
-                    doubtful);
-        } else {
-            synced.resetTo(last);
-        }
-
-        if (torn != null) {
-            truncate(torn);
-        }
-        return isInDoubt ? doubtful : null;
     }
 
     private Watermark releasedAfter(EntryId last, StoredVote vote) {
@@ -301,7 +278,10 @@ public record LogRecovery(
                 : new Watermark(vote.term(), newest.index(), newest.sequence());
     }
 
-    private static void truncate(TornWrite tornWrite) throws IOException {
+    private void truncate(TornWrite tornWrite) throws IOException {
+        if (tornWrite.isOutOfOrder() && newest.index() > tornWrite.index()) {
+            group.damagedFiles().keepCopy(tornWrite.file()); // it may have complete entries that were committed
+        }
         try (FileChannel file = FileChannel.open(tornWrite.file(), StandardOpenOption.WRITE)) {
             LOG.warn(
                     "truncating a torn write at the end of the log, probably caused by a power failure:"

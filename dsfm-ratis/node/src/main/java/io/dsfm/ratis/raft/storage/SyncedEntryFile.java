@@ -2,7 +2,6 @@ package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.EntryId;
-import io.dsfm.ratis.support.disk.BootId;
 import io.dsfm.ratis.support.disk.MappedFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,32 +26,31 @@ import org.jspecify.annotations.Nullable;
 public final class SyncedEntryFile {
     private static final String FILE = "log-synced";
 
-    /** The term, the index, and a stamp: a digest of the boot id, or one of the negative constants. */
+    /** The term, the index, and one of the stamps below. */
     private static final int RECORD_BYTES = 3 * Long.BYTES;
 
     private static final int FILE_BYTES = RECORD_BYTES + Long.BYTES;
+
+    /** Any unknown stamp means the same. Version 1.2 writes a digest of the boot id. */
+    private static final long OPEN = 0;
+
     private static final long CLOSED = -1;
+
+    /** Version 1.2 writes it with the last entry of a torn write, which was not durable. */
     private static final long TORN = -2;
-    private static final long NO_BOOT_ID = -3;
 
     private final Path path;
-    private final long bootStamp = bootStamp();
     private final ByteBuffer record = ByteBuffer.allocate(FILE_BYTES);
     private final CRC32C checksum = new CRC32C();
     private @Nullable MappedByteBuffer file;
     private @Nullable EntryId synced;
-    private @Nullable EntryId torn;
 
     /** What a recorded entry says about the log. */
     enum Kind {
         /** The log was closed without an error, and ended with the entry. */
         CLOSED,
-        /** The machine has not restarted, so no later entry was acknowledged as durable. */
-        EXACT,
         /** The log was durable through the entry, and perhaps further. */
         AT_LEAST,
-        /** The node has dropped what looked like a torn write up to the entry, and has not caught up since. */
-        TORN,
         /** The record is damaged, so the log may have been durable through any entry. */
         DAMAGED
     }
@@ -60,14 +58,6 @@ public final class SyncedEntryFile {
     record Found(EntryId entry, Kind kind) {
         static final Found NOTHING = new Found(new EntryId(0, -1), Kind.AT_LEAST);
         static final Found DAMAGED = new Found(NOTHING.entry(), Kind.DAMAGED);
-
-        long syncedIndex() {
-            return kind == Kind.TORN ? -1 : entry.index();
-        }
-
-        boolean isExact() {
-            return kind == Kind.CLOSED || kind == Kind.EXACT;
-        }
     }
 
     public SyncedEntryFile(Path dataDirectory) {
@@ -93,10 +83,7 @@ public final class SyncedEntryFile {
 
         EntryId entry = new EntryId(bytes.getLong(), bytes.getLong());
         long stamp = bytes.getLong();
-        if (stamp == CLOSED || stamp == TORN) {
-            return new Found(entry, stamp == CLOSED ? Kind.CLOSED : Kind.TORN);
-        }
-        return new Found(entry, stamp == bootStamp && stamp != NO_BOOT_ID ? Kind.EXACT : Kind.AT_LEAST);
+        return stamp == TORN ? Found.NOTHING : new Found(entry, stamp == CLOSED ? Kind.CLOSED : Kind.AT_LEAST);
     }
 
     /** Durably deletes a record that may be outdated. Call it only while the log takes no entries. */
@@ -110,7 +97,7 @@ public final class SyncedEntryFile {
 
     /** Returns an index through which the log was durable in the previous run, or -1. */
     public long syncedIndex() {
-        return read().syncedIndex();
+        return read().entry().index();
     }
 
     /** Reads twice, because a running node may be writing the record. */
@@ -118,25 +105,10 @@ public final class SyncedEntryFile {
         return Stream.generate(this::read).limit(2).allMatch(Found.DAMAGED::equals);
     }
 
-    /** Whether the node has dropped a torn write, and has not caught up since. */
-    public boolean isTorn() {
-        return read().kind() == Kind.TORN;
-    }
-
-    /** Durably records the last entry of a torn write, and keeps that record until the log has passed the entry. */
-    void onTorn(EntryId last) throws IOException {
-        torn = last;
-        write(last, TORN);
-        force();
-    }
-
     /** Call it after the fsync, and before the entry is acknowledged. */
     public void onSynced(EntryId last) throws IOException {
-        if (torn == null || last.compareTo(torn) >= 0) {
-            torn = null;
-            synced = last;
-            write(last, bootStamp);
-        }
+        synced = last;
+        write(last, OPEN);
     }
 
     /** Durably records where the log ends, at startup or before it is truncated. */
@@ -176,12 +148,5 @@ public final class SyncedEntryFile {
         checksum.reset();
         checksum.update(bytes.slice(0, RECORD_BYTES));
         return checksum.getValue();
-    }
-
-    private static long bootStamp() {
-        byte[] bootId = BootId.read();
-        CRC32C digest = new CRC32C();
-        digest.update(bootId);
-        return bootId.length == 0 ? NO_BOOT_ID : digest.getValue();
     }
 }

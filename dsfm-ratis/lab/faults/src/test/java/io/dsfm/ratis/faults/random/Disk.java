@@ -41,7 +41,6 @@ final class Disk implements SimulatedDisk {
     private boolean isStopping;
     private boolean isLost;
     private boolean isTearing;
-    private boolean hasTorn;
     private volatile boolean hasErred;
 
     /** Decides what a power cut has left of the unsynced data; null if there was none. */
@@ -134,12 +133,6 @@ final class Disk implements SimulatedDisk {
     synchronized void onPowerCut(Random random) {
         powerCut = random;
         isTearing = !random.nextBoolean();
-        hasTorn |= isTearing;
-    }
-
-    /** Whether a power cut has left, or will leave, a part of the unsynced data. */
-    synchronized boolean hasTorn() {
-        return hasTorn;
     }
 
     /** The next start finds no files. */

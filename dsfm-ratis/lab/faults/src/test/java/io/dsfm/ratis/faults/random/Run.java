@@ -219,8 +219,6 @@ final class Run {
         // Below committed, a node that has crashed may need the answers of all others.
         boolean mayPollAll = plan.release() != Release.COMMITTED
                 && (hosts.crashedNodes() > 0 || !plan.bugs().isEmpty());
-        // At any level, so may a node that cannot tell a torn write from damage.
-        mayPollAll |= hosts.all().stream().anyMatch(node -> hosts.disk(node).hasTorn());
         boolean needsAll = mayPollAll || !administration.changing().isEmpty();
         return promise.sparesNodes() && !needsAll ? plan.voters() / 2 : 0;
     }

@@ -96,14 +96,6 @@ public final class RecoveryState {
         acknowledge(EntryId.NONE);
     }
 
-    /** Records that the node may have acknowledged the entries of a torn write, which ends with {@code last}. */
-    public synchronized void onTorn(EntryId last) {
-        EntryId bound = rule.toRecord(last);
-        if (bound != null) { // otherwise it already assumes that it may have lost anything
-            join(bound);
-        }
-    }
-
     public synchronized void onAdmitted(EntryId leaderLastEntry) {
         admittedAt = leaderLastEntry;
         rule.onAdmitted(leaderLastEntry);
