@@ -53,7 +53,7 @@ final class MaintenanceParts {
                 peers,
                 group.leadership().rules().arbiter().stall());
         neededRebuild = new NeededRebuild(group.leadership(), network, store, snapshots, rebuild);
-        logRepair = new LogRepair(storage.log(), group.leadership(), store, snapshots, fatal);
+        logRepair = new LogRepair(storage.log(), group.leadership(), store, snapshots, storage.compactedTerms(), fatal);
         snapshots.borrowFrom(new PeerSnapshots(network, storage.log(), group.members(), execution.feed(), store));
         housekeeping = new Housekeeping(
                 execution, rebuild, snapshots, group.leadership(), group.peers().snapshotPolls::executedIndex);

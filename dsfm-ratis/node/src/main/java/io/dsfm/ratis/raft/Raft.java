@@ -3,6 +3,7 @@ package io.dsfm.ratis.raft;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.support.metrics.Exposition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,6 +27,12 @@ public interface Raft extends RaftStatus, LogWriter {
 
     /** Starts deleting the segments that end at or before {@code index}, which a durable snapshot must cover. */
     void purge(long index);
+
+    /** Like {@link #purge}, but moves the segments to a directory. The index must be applied. */
+    void setAside(long index, Path directory);
+
+    /** Rereads the segments that count as {@linkplain LogReader#damagedThrough damaged}, and clears those that are intact. */
+    void recheckDamage() throws IOException;
 
     /** Closes the open segment, so that it can be purged. The next entry starts a new one. */
     void closeSegment() throws IOException;

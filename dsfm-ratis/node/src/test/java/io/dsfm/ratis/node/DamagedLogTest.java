@@ -11,6 +11,7 @@ import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.election.VoteRule.Verdict;
+import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.ratis.raft.segment.RecordReader;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
@@ -63,19 +64,76 @@ final class DamagedLogTest {
             String late = group.othersThan(leader).get(0);
             group.stop(late);
             submit(group, 200);
-            Path segment = segments(group, leader).get(1);
-            flip(segment);
+            List<Path> before = segments(group, leader);
+            flip(before.get(1));
 
-            long index = 0;
-            while (index >= 0) {
-                index = group.node(leader).parts().log().reader().verify(index, 1 << 20);
-            }
+            verifyLog(group, leader);
 
-            TestGroup.eventually("it is set aside", () -> !Files.exists(segment));
-            assertThat(damaged(leader).files()).extracting(Path::getFileName).containsExactly(segment.getFileName());
+            TestGroup.eventually("it is set aside", () -> !Files.exists(before.get(1)));
+            assertThat(names(damaged(leader).files())).hasSameElementsAs(names(before.subList(0, 2)));
             group.start(late);
             assertHealthy(group, late);
         }
+    }
+
+    @Test
+    void aRepairDeletesNoIntactFile() throws Exception {
+        try (TestGroup group = start("plain")) {
+            for (int i = 0; i < SMALL_SEGMENTS.kept(); i++) {
+                submit(group, 70);
+                group.node("n1").snapshot().get(30, TimeUnit.SECONDS);
+            }
+            submit(group, 140);
+            List<Path> segments = segments(group, "n1");
+            Path segment = segments.get(segments.size() - 2);
+            List<Path> before = history(group, "n1");
+            flip(segment);
+
+            verifyLog(group, "n1");
+
+            TestGroup.eventually("it is set aside", () -> !Files.exists(segment));
+            assertThat(names(history(group, "n1"))).containsAll(names(before));
+            assertThat(damaged("n1").count()).isOne();
+            group.stop("n1");
+            group.start("n1");
+            assertHealthy(group, "n1");
+        }
+    }
+
+    @Test
+    void aSegmentThatIsReadableAgainIsNotRepaired() throws Exception {
+        try (TestGroup group = start("plain")) {
+            submit(group, 200);
+            LogReader log = group.node("n1").parts().log().reader();
+            List<Path> before = segments(group, "n1");
+            flip(before.get(1));
+            verifyLog(group, "n1");
+            assertThat(log.damagedThrough()).isPositive();
+
+            flip(before.get(1));
+
+            TestGroup.eventually("the log counts as intact", () -> log.damagedThrough() < 0);
+            assertThat(segments(group, "n1")).isEqualTo(before);
+            assertThat(damaged("n1").count()).isZero();
+        }
+    }
+
+    private static void verifyLog(TestGroup group, String node) throws IOException {
+        long index = 0;
+        while (index >= 0) {
+            index = group.node(node).parts().log().reader().verify(index, 1 << 20);
+        }
+    }
+
+    /** Lists the closed segments and the snapshots, including those that were set aside. */
+    private List<Path> history(TestGroup group, String node) throws IOException {
+        return FileTree.files(group.config(node).dataDirectory()).stream()
+                .filter(file -> file.getFileName().toString().matches("(log_|snapshot\\.)[0-9_-]+"))
+                .toList();
+    }
+
+    private static List<Path> names(List<Path> files) {
+        return files.stream().map(Path::getFileName).toList();
     }
 
     @Test
@@ -237,7 +295,9 @@ final class DamagedLogTest {
                 NodeParts back = group.start("n1").parts();
 
                 assertThat(back.log().lastEntry()).as("%s", tear).isEqualTo(stored);
-                assertThat(back.group().recovery().isRecovering()).as("%s", tear).isFalse();
+                assertThat(back.group().recovery().isRecovering())
+                        .as("%s", tear)
+                        .isFalse();
                 group.start("n2");
             }
             assertHealthy(group, "n1");
@@ -402,11 +462,12 @@ final class DamagedLogTest {
     @Test
     void damageThatASnapshotCoversDoesNotStopASingleNode() throws Exception {
         try (TestGroup group = start("plain")) {
-            submit(group, 100);
+            submit(group, 220);
             group.node("n1").snapshot().get(30, TimeUnit.SECONDS);
             submit(group, 3);
             group.stop("n1");
-            flip(segments(group, "n1").get(0));
+            List<Path> before = history(group, "n1");
+            flip(segments(group, "n1").get(1));
             Path open = last(group, "n1");
             flip(open, Files.readString(open, StandardCharsets.ISO_8859_1).indexOf("input "));
 
@@ -414,6 +475,7 @@ final class DamagedLogTest {
 
             assertHealthy(group, "n1");
             assertThat(damaged("n1").count()).isEqualTo(2);
+            assertThat(names(history(group, "n1"))).containsAll(names(before));
         }
     }
 
@@ -530,7 +592,9 @@ final class DamagedLogTest {
     }
 
     private List<Path> segments(TestGroup group, String node) throws IOException {
-        return SegmentName.in(raft(group, node).segments()).stream().map(SegmentName::path).toList();
+        return SegmentName.in(raft(group, node).segments()).stream()
+                .map(SegmentName::path)
+                .toList();
     }
 
     private RaftDirectory raft(TestGroup group, String node) {

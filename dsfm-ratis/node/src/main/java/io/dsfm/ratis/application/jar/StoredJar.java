@@ -1,6 +1,7 @@
 package io.dsfm.ratis.application.jar;
 
 import io.dsfm.ratis.core.base.log.Sha256;
+import io.dsfm.ratis.support.disk.Reread;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -88,9 +89,12 @@ public record StoredJar(Path file, int version, boolean isDeployed, String sha25
 
     /** Throws unless the file has the checksum in its name. */
     public void verify() throws IOException {
-        if (!sha256(file).equals(sha256)) {
-            throw new IOException("SHA-256 mismatch: file=" + file);
-        }
+        Reread.retrying(() -> {
+            if (!sha256(file).equals(sha256)) {
+                throw new IOException("SHA-256 mismatch: file=" + file);
+            }
+            return null;
+        });
     }
 
     public StateMachineProvider open(String application, String variant) throws IOException {

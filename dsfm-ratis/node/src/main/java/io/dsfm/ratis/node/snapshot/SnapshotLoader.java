@@ -132,7 +132,7 @@ public final class SnapshotLoader {
         }
         local.distrust("the portable snapshot is missing or damaged, or the log does not continue from it");
         if (newest != null) {
-            InterruptedPurge.finish(segments, newest.entry());
+            InterruptedPurge.finish(store.directory(), newest.entry());
             execution.restore(newest.file(), store.identity(), newest.entry());
         }
         outcome.complete(null);

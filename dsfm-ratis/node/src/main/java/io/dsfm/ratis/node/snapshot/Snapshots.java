@@ -618,6 +618,9 @@ public final class Snapshots {
                     store.deleteUnusable();
                 }
             }
+            if (execution.feed().damagedThrough() >= 0 && hasRoomToHoldLog()) {
+                return; // the snapshot of a repair must not displace intact files
+            }
             List<SnapshotName> all = store.list();
             long keptIndex =
                     all.size() < policy.kept() ? -1 : all.get(policy.kept() - 1).index();
@@ -635,11 +638,15 @@ public final class Snapshots {
 
     /** Whether the log and the snapshots must stay, so that a replay can refill the stored results. */
     private boolean isLogHeldForResults() {
+        return execution.stream().needsLog() && hasRoomToHoldLog();
+    }
+
+    private boolean hasRoomToHoldLog() {
         File disk = store.directory().path().toFile();
         long growthBytes = Math.min(disk.getTotalSpace() / 4, policy.everyBytes()); // until the next check
         long neededBytes =
                 Math.min(disk.getTotalSpace() / 10, RESERVE_BYTES_MAX) + growthBytes + 2 * store.latestBytes();
-        return execution.stream().needsLog() && disk.getUsableSpace() > neededBytes;
+        return disk.getUsableSpace() > neededBytes;
     }
 
     /** Rereads the snapshots, has the damaged ones replaced, and returns their number. */
@@ -663,6 +670,16 @@ public final class Snapshots {
                 store.deleteBefore(index);
                 purge.accept(index);
             }
+        }
+    }
+
+    /** Moves the snapshots before {@code index} to a new directory of the damaged files, and returns it. */
+    Path setAsideBefore(long index) throws IOException {
+        synchronized (directoryLock) {
+            if (isClosed) {
+                throw shuttingDown();
+            }
+            return store.setAsideBefore(index);
         }
     }
 

@@ -22,6 +22,7 @@ import io.dsfm.ratis.proto.DeployReply;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.support.disk.DiskFault;
+import io.dsfm.ratis.support.disk.Reread;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -165,7 +166,7 @@ public final class Deployment {
         keeper.copyConfigured();
         Path file = config.dataDirectory().resolve(FILE);
         if (Files.exists(file)) {
-            String[] fields = Files.readString(file).split(" ", -1);
+            String[] fields = new String(Reread.allBytes(file), StandardCharsets.UTF_8).split(" ", -1);
             staged = store.find(fields[0])
                     .map(jar -> new Staged(jar, Long.parseLong(fields[1]), Boolean.parseBoolean(fields[2])))
                     .orElse(null);

@@ -9,12 +9,12 @@ import io.dsfm.ratis.proto.VersionSchema;
 import io.dsfm.ratis.stored.directory.BuildsFile;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.Reread;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.SchemaChange.Impact;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,7 +105,7 @@ public final class VersionArchive {
     public static VersionHistory read(Path directory) {
         Path file = directory.resolve(FILE);
         try {
-            byte[] bytes = Files.readAllBytes(file);
+            byte[] bytes = Reread.allBytes(file);
             int length = bytes.length - Integer.BYTES;
             if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != crc(bytes, length)) {
                 throw new IOException("checksum mismatch");

@@ -9,6 +9,7 @@ import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.disk.DiskCalls;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -181,6 +182,19 @@ final class LogWorker {
                             files.stream().map(SegmentPath::path).toList())) {
                 for (SegmentPath file : files) {
                     remove(file);
+                }
+            }
+        });
+    }
+
+    /** A file that cannot be moved stays, and the next start deals with it. */
+    CompletableFuture<Void> setAside(List<SegmentPath> files, Path finding) {
+        return change(() -> {
+            for (SegmentPath file : files) {
+                try {
+                    Files.move(file.path(), finding.resolve(file.path().getFileName()));
+                } catch (IOException e) {
+                    LOG.warn("cannot set a log segment aside: file={}, {}", file.path(), e.toString());
                 }
             }
         });

@@ -51,7 +51,12 @@ final class ReadAhead {
 
     LogEntryProto read(Place place) throws IOException {
         Block block = blockWith(place);
-        return RecordReader.decode(block.bytes, place.position - block.position, place.length);
+        try {
+            return RecordReader.decode(block.bytes, place.position - block.position, place.length);
+        } catch (IOException e) {
+            clear(); // so that the next attempt reads the file
+            throw e;
+        }
     }
 
     void clear() {

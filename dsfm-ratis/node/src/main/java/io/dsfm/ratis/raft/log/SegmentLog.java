@@ -7,12 +7,14 @@ import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.DiskCalls;
+import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
@@ -53,6 +55,7 @@ public final class SegmentLog implements RaftLog {
 
     private static final long ROOM_CHECK_MILLIS = 5;
     private static final long STORING = -1;
+    private static final int RECHECKED_BYTES = 256 << 10;
 
     private final RaftServer.Division division;
     private final Path directory;
@@ -287,7 +290,17 @@ public final class SegmentLog implements RaftLog {
 
     /** Deletes the closed segments that end at or before {@code index}. */
     @Override
-    public synchronized CompletableFuture<Long> purge(long index) {
+    public CompletableFuture<Long> purge(long index) {
+        return removeThrough(index, worker::purge);
+    }
+
+    /** Like {@link #purge}, but moves the segments to a directory of {@link DamagedFiles}. */
+    public void setAside(long index, Path finding) {
+        var unused = removeThrough(index, removed -> worker.setAside(removed, finding));
+    }
+
+    private synchronized CompletableFuture<Long> removeThrough(
+            long index, Function<List<SegmentPath>, CompletableFuture<Void>> removal) {
         adoptLatestSnapshot();
         List<SegmentPath> purged =
                 segments.purge(openSegment == null ? index : Math.min(index, openSegment.firstIndex - 1));
@@ -295,7 +308,7 @@ public final class SegmentLog implements RaftLog {
             return CompletableFuture.completedFuture(index);
         }
         onRemoved();
-        return worker.purge(purged).thenApply(done -> index);
+        return removal.apply(purged).thenApply(done -> index);
     }
 
     /** Keeps a log that is longer than the snapshot, even if the two conflict. */
@@ -341,7 +354,7 @@ public final class SegmentLog implements RaftLog {
                 removalsBefore = removals;
             }
             try {
-                LogEntryProto entry = files.read(place);
+                LogEntryProto entry = Reread.retrying(() -> removals == removalsBefore ? files.read(place) : null);
                 if (removals == removalsBefore) {
                     return entry;
                 }
@@ -382,13 +395,41 @@ public final class SegmentLog implements RaftLog {
         }
 
         try {
-            file.verify(bounds);
+            Reread.retrying(() -> {
+                if (removals == removalsBefore) {
+                    file.verify(bounds);
+                }
+                return null;
+            });
         } catch (IOException e) {
             if (removals == removalsBefore && !file.onUnreadable(e)) {
                 throw e;
             }
         }
         return nextIndex;
+    }
+
+    /** Rereads the damaged segments. One that is intact now no longer counts as damaged. */
+    public void recheckDamage() throws IOException {
+        List<Segment> damaged;
+        synchronized (this) {
+            damaged = segments.damaged();
+        }
+
+        for (Segment segment : damaged) {
+            long failures = segment.file.failures();
+            long next = segment.firstIndex;
+            while (segment.file.failures() == failures && holds(segment, next)) {
+                next = verify(next, RECHECKED_BYTES);
+            }
+            if (holds(segment, segment.firstIndex)) { // otherwise it is being removed
+                segment.file.onReread(failures);
+            }
+        }
+    }
+
+    private synchronized boolean holds(Segment segment, long index) {
+        return segments.contains(index) && segments.of(index) == segment;
     }
 
     /** The last index of the newest segment that a read has found damaged, or -1. */

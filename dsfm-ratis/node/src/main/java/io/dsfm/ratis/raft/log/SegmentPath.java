@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,9 @@ final class SegmentPath {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentPath.class);
 
     private volatile SegmentName name;
-    private volatile boolean isDamaged;
+
+    /** The reads that have shown damage since the file was last found intact. */
+    private final AtomicLong failures = new AtomicLong();
 
     SegmentPath(SegmentName name) {
         this.name = name;
@@ -73,15 +76,28 @@ final class SegmentPath {
             return false;
         }
 
-        if (!isDamaged) {
-            isDamaged = true;
-            LOG.warn("a log segment is damaged, replacing it with a snapshot: file={}, {}", path(), failure.toString());
+        if (failures.getAndIncrement() == 0) {
+            LOG.warn(
+                    "a log segment is damaged, and will be replaced with a snapshot if that lasts: file={}, {}",
+                    path(),
+                    failure.toString());
         }
         return true;
     }
 
     boolean isDamaged() {
-        return isDamaged;
+        return failures() > 0;
+    }
+
+    long failures() {
+        return failures.get();
+    }
+
+    /** Records that the whole file was reread, which clears the damage unless a read has failed since this count. */
+    void onReread(long failuresBefore) {
+        if (failures.compareAndSet(failuresBefore, 0)) {
+            LOG.info("a log segment is intact after all, so it stays: file={}", path());
+        }
     }
 
     private RandomAccessFile open() throws IOException {
@@ -107,7 +123,7 @@ final class SegmentPath {
     /** Gives the file the name of a closed segment. */
     synchronized void endAt(long lastIndex) throws IOException {
         SegmentName closed = name.endingAt(lastIndex);
-        if (!isDamaged || Files.exists(name.path())) {
+        if (!isDamaged() || Files.exists(name.path())) {
             Files.move(name.path(), closed.path(), StandardCopyOption.ATOMIC_MOVE);
         }
         name = closed;

@@ -52,12 +52,12 @@ final class Segments {
         return all.stream().mapToLong(Segment::sizeBytes).sum();
     }
 
+    List<Segment> damaged() {
+        return all.stream().filter(segment -> segment.file.isDamaged()).toList();
+    }
+
     long damagedThrough() {
-        return all.stream()
-                .filter(segment -> segment.file.isDamaged())
-                .mapToLong(Segment::lastIndex)
-                .max()
-                .orElse(RaftLog.INVALID_LOG_INDEX);
+        return damaged().stream().mapToLong(Segment::lastIndex).max().orElse(RaftLog.INVALID_LOG_INDEX);
     }
 
     boolean contains(long index) {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.raft.segment;
 
+import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -64,14 +65,7 @@ final class FileWindow {
         }
         start = position;
         end = position;
-        buffer.clear();
-        while (buffer.hasRemaining()) {
-            int read = channel.read(buffer, end);
-            if (read < 0) {
-                break;
-            }
-            end += read;
-        }
+        end += Reread.fill(channel, position, buffer.clear()).limit();
         return end - start >= length;
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.raft.segment;
 
+import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -65,34 +66,53 @@ public final class RecordReader {
 
     /** Whether the segment has a complete header. Like Ratis, callers ignore a segment without one. */
     boolean hasHeader() throws IOException, DamagedSegmentException {
+        Header header = Reread.confirmed(this::readHeader);
+        if (header == Header.INVALID) {
+            throw new DamagedSegmentException(path, "invalid segment header");
+        }
+        return header == Header.COMPLETE;
+    }
+
+    private enum Header {
+        COMPLETE,
+        UNWRITTEN,
+        INVALID
+    }
+
+    private Header readHeader() throws IOException {
         for (int i = 0; i < HEADER.length(); i++) {
-            int value = window.at(i);
-            if (value != HEADER.charAt(i)) {
-                if (window.isZeroFrom(i)) {
-                    return false;
-                }
-                throw new DamagedSegmentException(path, "invalid segment header");
+            if (window.at(i) != HEADER.charAt(i)) {
+                Header found = window.isZeroFrom(i) ? Header.UNWRITTEN : Header.INVALID;
+                window.invalidate();
+                return found;
             }
         }
-        return true;
+        return Header.COMPLETE;
+    }
+
+    /** Why there is no valid record at a position. */
+    private enum Stop {
+        END,
+        TORN,
+        BAD_LENGTH,
+        BAD_CHECKSUM
     }
 
     /**
-     * Returns the next entry, or null at the end.
+     * Returns the next entry, or null at the end. A checksum proves an entry, but anything else must be read twice, because a
+     * caller may truncate the file there.
      *
      * @throws DamagedSegmentException if a record is damaged, as opposed to torn at the end of the log
      */
     @Nullable
     StoredEntry next() throws IOException, DamagedSegmentException {
+        Stop previous = null;
         for (int attempt = 1; ; attempt++) {
-            String problem;
+            Stop stop;
             int first = window.at(position);
-            if (first <= 0 && window.isZeroFrom(position)) {
-                return null;
-            }
             int length = first <= 0 ? -1 : length();
             if (length < 0) {
-                problem = "invalid record length";
+                stop = first <= 0 && window.isZeroFrom(position) ? Stop.END : Stop.BAD_LENGTH;
             } else {
                 int lengthBytes = CodedOutputStream.computeUInt32SizeNoTag(length);
                 long end = position + lengthBytes + length + CRC_BYTES;
@@ -102,16 +122,23 @@ public final class RecordReader {
                     position = end;
                     return entry;
                 }
-                if (window.isZeroFrom(end)) {
-                    torn = "an incompletely written entry" + where();
-                    return null;
+                stop = window.isZeroFrom(end) ? Stop.TORN : Stop.BAD_CHECKSUM;
+            }
+
+            boolean isDamage = stop == Stop.BAD_LENGTH || stop == Stop.BAD_CHECKSUM;
+            boolean mayBeWriting = isDamage && mayBeWritten;
+            if ((stop == previous && !mayBeWriting) || attempt == ATTEMPTS_MAX) {
+                if (isDamage) {
+                    String problem = stop == Stop.BAD_LENGTH ? "invalid record length" : "record checksum mismatch";
+                    throw new DamagedSegmentException(path, problem + where());
                 }
-                problem = "record checksum mismatch";
+                torn = stop == Stop.TORN ? "an incompletely written entry" + where() : "";
+                return null;
             }
-            if (!mayBeWritten || attempt == ATTEMPTS_MAX) {
-                throw new DamagedSegmentException(path, problem + where());
+            if (mayBeWriting) {
+                pause.run();
             }
-            pause.run();
+            previous = stop;
             window.invalidate();
         }
     }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.raft.segment;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.raft.segment.SegmentSurvey.TornWrite;
 import io.dsfm.ratis.raft.segment.TailScan.Tail;
+import io.dsfm.ratis.support.disk.Reread;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -96,8 +97,8 @@ public final class SegmentFile implements Closeable {
             }
             next++;
         }
-        TailScan scan = new TailScan(new FileWindow(channel), records.position(), next);
-        Tail tail = scan.classify();
+        Scanned scan = scanTail(records.position(), next);
+        Tail tail = scan.tail();
         if (tail == Tail.CORRUPT || tail == Tail.CLEAN && damage != null) {
             throw damage != null
                     ? damage
@@ -109,9 +110,19 @@ public final class SegmentFile implements Closeable {
                         name.path(), records.position(), next, scan.lastIndex(), tail == Tail.OUT_OF_ORDER));
     }
 
+    private record Scanned(Tail tail, long lastIndex) {}
+
+    private Scanned scanTail(long position, long nextIndex) throws IOException {
+        return Reread.confirmed(() -> {
+            TailScan scan = new TailScan(new FileWindow(channel), position, nextIndex);
+            return new Scanned(scan.classify(), scan.lastIndex());
+        });
+    }
+
     /** Returns the position of an entry's intact record, which may follow damage; or -1. */
     public long search(long term, long index) throws IOException {
-        return new TailScan(new FileWindow(channel), RecordReader.HEADER.length(), index).search(term);
+        return Reread.confirmed(
+                () -> new TailScan(new FileWindow(channel), RecordReader.HEADER.length(), index).search(term));
     }
 
     private void requireNext(long next, StoredEntry entry, RecordReader records) throws DamagedSegmentException {

@@ -20,6 +20,7 @@ import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.DiskCalls;
 import io.dsfm.ratis.support.metrics.Exposition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -194,6 +195,16 @@ public final class RatisReplica implements Raft {
         // After a restart from a local snapshot, the instances are ahead of Ratis, which still reads every entry.
         long purgeable = Math.min(index, appliedIndex());
         division.getRaftLog().purge(purgeable);
+    }
+
+    @Override
+    public void setAside(long index, Path directory) {
+        ((SegmentLog) division.getRaftLog()).setAside(index, directory);
+    }
+
+    @Override
+    public void recheckDamage() throws IOException {
+        ((SegmentLog) division.getRaftLog()).recheckDamage();
     }
 
     /** The replica's calls to the disk. It must have started. */

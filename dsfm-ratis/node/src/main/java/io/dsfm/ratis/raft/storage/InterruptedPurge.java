@@ -30,20 +30,25 @@ public final class InterruptedPurge {
     private InterruptedPurge() {}
 
     /**
-     * Deletes the segments before the last gap that a snapshot covers. Deletes all segments if the log ends before
-     * the snapshot, or has an entry of another term at the snapshot's index.
+     * Sets aside the segments before the last gap that a snapshot covers, since a lost file leaves such a gap too. Deletes all
+     * segments if the log ends before the snapshot, or has an entry of another term at the snapshot's index.
      *
-     * @param directory the segment directory
      * @param covered the last entry of an intact snapshot
      */
-    public static void finish(Path directory, EntryId covered) throws IOException {
-        for (SegmentName segment : obsolete(directory, covered)) {
-            LOG.warn("deleting a log segment that a snapshot supersedes: file={}", segment.path());
-            Files.delete(segment.path());
+    public static void finish(RaftDirectory group, EntryId covered) throws IOException {
+        List<SegmentName> obsolete = obsolete(group.segments(), covered);
+        if (obsolete.size() == SegmentName.in(group.segments()).size()) {
+            for (SegmentName segment : obsolete) {
+                LOG.warn("deleting a log segment that a snapshot supersedes: file={}", segment.path());
+                Files.delete(segment.path());
+            }
+        } else if (!obsolete.isEmpty()) {
+            group.damagedFiles()
+                    .setAside(obsolete.stream().map(SegmentName::path).toList());
         }
     }
 
-    /** Whether {@link #finish} would delete anything. */
+    /** Whether {@link #finish} would remove anything. */
     public static boolean isPending(Path directory, EntryId covered) throws IOException {
         return !obsolete(directory, covered).isEmpty();
     }

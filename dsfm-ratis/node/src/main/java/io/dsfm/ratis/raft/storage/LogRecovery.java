@@ -11,6 +11,7 @@ import io.dsfm.ratis.raft.segment.SegmentSurvey.Flaw;
 import io.dsfm.ratis.raft.segment.SegmentSurvey.TornWrite;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile.Found;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile.Kind;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.disk.FileCopy;
 import io.dsfm.ratis.support.disk.FileTree;
@@ -20,13 +21,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the log before it is opened. It makes the log's end durable, removes damage that a snapshot covers, truncates a torn
+ * Checks the log before it is opened. It makes the log's end durable, sets aside damage that a snapshot covers, truncates a torn
  * write, and reports any other damage without changing it.
  *
  * <p>Damage at the end of the log can look like a torn write. It counts as damage if the {@link SyncedEntryFile} says that the
@@ -175,14 +177,16 @@ public record LogRecovery(
         return new LogDamage(found.toString(), damage.cutIndex());
     }
 
-    /** Sets aside the damaged segments whose damage a snapshot covers, and surveys the rest. */
+    /** Sets aside the log through any damage that a snapshot covers, and surveys the rest. */
     private SegmentSurvey removeCoveredDamage(EntryId covered, Found record) throws IOException {
         // Only a closed log's record is certain. A failed disk may have lost an update of any other.
         boolean endsInSnapshot = record.kind() == Kind.CLOSED && record.entry().index() <= covered.index();
         for (Flaw flaw : SegmentSurvey.of(group.segments(), covered.index()).flaws()) {
             SegmentName segment = flaw.segment();
             if (segment.endIndex() <= covered.index() || endsInSnapshot && flaw.index() <= covered.index()) {
-                group.damagedFiles().setAside(segment.path());
+                List<Path> files = new ArrayList<>(segmentsBefore(segment));
+                files.add(segment.path());
+                group.damagedFiles().setAside(files);
             } else if (segment.firstIndex() <= covered.index() && flaw.index() <= covered.index()) {
                 keepEntriesAfter(covered, segment);
             }
@@ -193,6 +197,14 @@ public record LogRecovery(
             keepEntriesAfter(covered, segments.get(segments.size() - 1));
         }
         return SegmentSurvey.of(group.segments(), covered.index());
+    }
+
+    /** These must go with a damaged segment, because a log cannot have a gap. */
+    private List<Path> segmentsBefore(SegmentName damaged) throws IOException {
+        return SegmentName.in(group.segments()).stream()
+                .filter(segment -> segment.firstIndex() < damaged.firstIndex())
+                .map(SegmentName::path)
+                .toList();
     }
 
     /** A hole near the end of the log looks like a torn write, but the entries after the snapshot can stay. */
@@ -214,7 +226,7 @@ public record LogRecovery(
             if (position >= 0) {
                 SegmentName open = SegmentName.open(group.segments(), index);
                 Path rest = (segment.isOpen() ? open : open.endingAt(segment.endIndex())).path();
-                group.damagedFiles().keepCopy(segment.path());
+                DamagedFiles.addTo(group.damagedFiles().keepCopy(segment.path()), segmentsBefore(segment));
                 FileCopy.copy(RecordReader.HEADER.getBytes(StandardCharsets.US_ASCII), segment.path(), position, rest);
                 if (!rest.equals(segment.path())) {
                     Files.delete(segment.path());

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.raft.storage;
 
+import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.ratis.io.MD5Hash;
@@ -14,7 +15,8 @@ public record SnapshotHandle(SnapshotName name, SingleFileSnapshotInfo info) {
 
     /** Reads {@code content} to compute the checksum. If it lacks that name yet, {@link #renamed} must follow. */
     public static SnapshotHandle of(SnapshotName name, Path content) throws IOException {
-        return new SnapshotHandle(name, info(name, MD5FileUtil.computeMd5ForFile(content.toFile())));
+        return new SnapshotHandle(
+                name, info(name, Reread.retrying(() -> MD5FileUtil.computeMd5ForFile(content.toFile()))));
     }
 
     /** Reads nothing. The checksum is computed while the snapshot is sent. */

@@ -3,6 +3,7 @@ package io.dsfm.ratis.raft.storage;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.support.disk.MappedFiles;
+import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -68,7 +69,7 @@ public final class SyncedEntryFile {
     Found read() {
         ByteBuffer bytes;
         try {
-            bytes = ByteBuffer.wrap(Files.readAllBytes(path));
+            bytes = ByteBuffer.wrap(Reread.allBytes(path));
         } catch (NoSuchFileException e) {
             return Found.NOTHING;
         } catch (IOException e) {

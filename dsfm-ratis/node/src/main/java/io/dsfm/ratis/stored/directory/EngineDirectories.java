@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.Erasure;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.MountTable;
+import io.dsfm.ratis.support.disk.Reread;
 import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
@@ -242,7 +243,7 @@ public final class EngineDirectories {
     /** Ignores damaged lines, which could name any directory. */
     private static List<Path> listedIn(Path dataDirectory) throws IOException {
         try {
-            return new String(Files.readAllBytes(dataDirectory.resolve(FILE)), StandardCharsets.UTF_8)
+            return new String(Reread.allBytes(dataDirectory.resolve(FILE)), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> line.matches("\\P{Cntrl}+" + EngineDirectory.PREFIX + "[0-9a-f-]{36}"))
                     .filter(line -> line.indexOf(MALFORMED) < 0)

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.results;
 
+import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -51,6 +52,14 @@ final class FrameCursor {
 
     /** Moves to the next frame, and returns false if there is none or it is invalid. */
     boolean next() throws IOException {
+        if (tryNext()) {
+            return true;
+        }
+        chunk.limit(chunk.position()); // read it again, because the caller may truncate or replace the file
+        return tryNext();
+    }
+
+    private boolean tryNext() throws IOException {
         if (!load(Frame.HEADER_BYTES) || Frame.firstSequence(chunk, chunk.position()) != lastSequence + 1) {
             return false;
         }
@@ -98,10 +107,7 @@ final class FrameCursor {
                 chunk = ByteBuffer.allocate((int) bytes);
             }
             chunk.clear().limit((int) Math.min(chunk.capacity(), end - nextOffset));
-            while (chunk.hasRemaining() && in.read(chunk, nextOffset + chunk.position()) >= 0) {
-                // read until the chunk is full or the file ends
-            }
-            chunk.flip();
+            Reread.fill(in, nextOffset, chunk);
         }
         return chunk.remaining() >= bytes;
     }

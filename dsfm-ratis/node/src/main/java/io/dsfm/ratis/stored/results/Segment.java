@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.disk.FileCopy;
+import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -35,6 +36,7 @@ final class Segment {
 
     private static final Pattern NAME = Pattern.compile("([0-9]{19})\\.results");
     private static final int INDEX_INTERVAL_BYTES = 8 << 10;
+    private static final int REWRITTEN_BYTES = 64 << 10;
 
     private final Path file;
     private final long firstSequence;
@@ -189,9 +191,8 @@ final class Segment {
     private void rewriteInPlace() throws IOException {
         try (FileChannel open = FileChannel.open(file, READ, WRITE)) {
             open.truncate(sizeBytes);
-            ByteBuffer chunk = FrameCursor.newChunk();
-            for (long at = 0; open.read(chunk.clear(), at) > 0; at += chunk.limit()) {
-                chunk.flip();
+            for (long at = 0; at < sizeBytes; at += REWRITTEN_BYTES) {
+                ByteBuffer chunk = Reread.range(open, at, REWRITTEN_BYTES);
                 while (chunk.hasRemaining()) {
                     open.write(chunk, at + chunk.position());
                 }

@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.KeyFile;
+import io.dsfm.ratis.support.disk.Reread;
 import io.dsfm.statemachine.internal.KeptFiles;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -169,7 +170,7 @@ public final class LocalSnapshotDirectory implements KeyFiles {
         if (Files.notExists(path.resolve(BUILD))) {
             throw new IOException("it does not record the jar that wrote it");
         }
-        if (!Arrays.equals(Files.readAllBytes(path.resolve(BUILD)), buildOf(STATE, buildOfVersion))) {
+        if (!Arrays.equals(Reread.allBytes(path.resolve(BUILD)), buildOf(STATE, buildOfVersion))) {
             throw new IOException("the jar, the variants or their settings have changed since it was written");
         }
     }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.stored.snapshot;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.support.disk.Reread;
 import io.dsfm.ratis.support.disk.StepwiseTruncation;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -13,16 +14,16 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -115,26 +116,36 @@ public final class SnapshotFile {
         }
     }
 
+    /** A read may return wrong bytes, and a snapshot of the same entry may replace the file during a slow read. */
     private static void verify(Path file, LongConsumer onRead) throws IOException {
+        try {
+            verifyOnce(file, onRead);
+        } catch (NoSuchFileException | ClosedByInterruptException e) {
+            throw e;
+        } catch (IOException e) {
+            verifyOnce(file, onRead);
+        }
+    }
+
+    private static void verifyOnce(Path file, LongConsumer onRead) throws IOException {
         long contentBytes = Files.size(file) - TRAILER_BYTES;
         if (contentBytes < 0) {
             throw new IOException("truncated: bytes=" + (contentBytes + TRAILER_BYTES));
         }
         CRC32C crc = new CRC32C();
-        try (InputStream stream = open(file)) {
-            InputStream content = new CheckedInputStream(new Bounded(stream, contentBytes), crc);
-            byte[] step = new byte[(int) Math.min(VERIFIED_BYTES, contentBytes + 1)];
-            long readBytes = 0;
-            for (int count = content.read(step); count >= 0; count = content.read(step)) {
-                readBytes += count;
-                onRead.accept(count);
+        try (FileChannel channel = StepwiseTruncation.openForReading(file)) {
+            ByteBuffer step = ByteBuffer.allocate((int) Math.min(VERIFIED_BYTES, contentBytes));
+            for (long at = 0; at < contentBytes; at += step.capacity()) {
+                step.clear().limit((int) Math.min(step.capacity(), contentBytes - at));
+                crc.update(Reread.fill(channel, at, step));
+                onRead.accept(step.limit());
             }
-            if (readBytes < contentBytes) {
+            ByteBuffer trailer = Reread.fill(channel, contentBytes, ByteBuffer.allocate(TRAILER_BYTES));
+            if (trailer.limit() < TRAILER_BYTES) {
                 throw new IOException("truncated while being read");
             }
-            DataInputStream trailer = new DataInputStream(stream);
-            long writtenBytes = trailer.readLong();
-            long writtenCrc = trailer.readLong();
+            long writtenBytes = trailer.getLong();
+            long writtenCrc = trailer.getLong();
             if (writtenBytes != contentBytes || writtenCrc != crc.getValue()) {
                 throw new IOException("checksum mismatch: bytes=" + contentBytes + ", bytesWritten="
                         + writtenBytes + ", crc=" + Long.toHexString(crc.getValue()) + ", crcWritten="
@@ -151,7 +162,7 @@ public final class SnapshotFile {
     static boolean looksIntact(Path file, Identity identity) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             long bytes = channel.size();
-            InputStream in = Channels.newInputStream(channel);
+            InputStream in = Reread.stream(channel);
             readVerified(in, bytes, identity, (version, content) -> {});
             channel.position(bytes - TRAILER_BYTES);
             return new DataInputStream(in).readLong() == bytes - TRAILER_BYTES;
@@ -161,7 +172,7 @@ public final class SnapshotFile {
     }
 
     public static int versionOf(Path file) throws IOException {
-        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Reread.stream(FileChannel.open(file))))) {
             in.readLong();
             in.readUTF();
             in.readUTF();
@@ -184,7 +195,7 @@ public final class SnapshotFile {
     /** Returns a snapshot's header without verifying the file, or null if it is damaged. */
     static @Nullable SnapshotHeader headerOf(Path file, Identity identity) throws IOException {
         SnapshotHeader[] header = new SnapshotHeader[1];
-        InputStream stream = new BufferedInputStream(Files.newInputStream(file));
+        InputStream stream = new BufferedInputStream(Reread.stream(FileChannel.open(file)));
         try (stream) {
             readVerified(stream, Long.MAX_VALUE, identity, (version, in) -> header[0] = SnapshotHeader.readFrom(in));
         } catch (IOException e) {
@@ -202,7 +213,7 @@ public final class SnapshotFile {
     }
 
     private static InputStream open(Path file) throws IOException {
-        return new BufferedInputStream(Channels.newInputStream(StepwiseTruncation.openForReading(file)), BUFFER_BYTES);
+        return new BufferedInputStream(Reread.stream(StepwiseTruncation.openForReading(file)), BUFFER_BYTES);
     }
 
     /**

@@ -12,6 +12,7 @@ import io.dsfm.ratis.raft.storage.InterruptedInstallation;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.disk.KeyFile;
 import java.io.IOException;
@@ -210,6 +211,17 @@ public final class SnapshotStore {
         knownDamaged.remove(damaged);
     }
 
+    /** Moves the snapshots before {@code index} to a new directory of the damaged files, and returns it. */
+    public Path setAsideBefore(long index) throws IOException {
+        Path finding = directory.damagedFiles().newFinding();
+        for (SnapshotName old : list()) {
+            if (old.index() < index) {
+                DamagedFiles.addTo(finding, List.of(old.file(), old.checksumFile()));
+            }
+        }
+        return finding;
+    }
+
     /** Rereads all snapshots, and returns how many are damaged. A damaged latest one counts as {@linkplain #isLatestRefused refused}. */
     public int scrub(LongConsumer onRead) throws IOException {
         int found = 0;
@@ -221,9 +233,7 @@ public final class SnapshotStore {
         for (SnapshotName stored : list()) {
             LongConsumer whilePresent = onRead.andThen(bytes -> requirePresent(stored.file()));
             try {
-                boolean isSuspect = SnapshotFile.isDamaged(stored.file(), whilePresent);
-                // Again, because a snapshot of the same entry may have replaced the file during the slow read.
-                if (isSuspect && SnapshotFile.isDamaged(stored.file(), whilePresent)) {
+                if (SnapshotFile.isDamaged(stored.file(), whilePresent)) {
                     onDamaged(stored);
                     found++;
                 }
@@ -489,6 +499,12 @@ public final class SnapshotStore {
     }
 
     public void deleteUnusable() throws IOException {
+        for (SnapshotName each : list()) {
+            boolean isDue = each.index() < latestIndex() && isUnusable(each);
+            if (isDue && (knownDamaged.contains(each) || !SnapshotFile.isIntact(each.file()))) {
+                setAside(each); // it may only be unreadable for now
+            }
+        }
         delete(each -> each.index() < latestIndex() && isUnusable(each));
         ReleasedState last = releasedState;
         if (last != null && last.name().index() <= latestIndex()) {

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subdirectory to which a node moves damaged files. Each finding gets a numbered directory there, so the highest number
- * counts the findings across restarts. The node never reads these files again.
+ * The subdirectory to which a node moves damaged files, and the intact ones that a repair displaces. Each finding gets a numbered
+ * directory there, so the highest number counts the findings across restarts. The node never reads these files again.
  *
  * <p>Threading: any thread that may block.
  */
@@ -36,7 +36,7 @@ public record DamagedFiles(Path dataDirectory) {
     /** Reads a small file. One on a bad sector counts as empty, and thus as damaged. */
     public static byte[] readOrEmpty(Path file) throws IOException {
         try {
-            return Files.readAllBytes(file);
+            return Reread.allBytes(file);
         } catch (FileSystemException | ClosedByInterruptException e) {
             throw e; // a file that cannot be opened is not necessarily damaged
         } catch (IOException e) {
@@ -53,6 +53,13 @@ public record DamagedFiles(Path dataDirectory) {
     /** Moves files aside in the given order, as one finding, and returns their new directory. */
     public Path setAside(List<Path> files) throws IOException {
         Path finding = newFinding();
+        addTo(finding, files);
+        LOG.warn("set damaged data aside: files={}, to={}", files, finding);
+        return finding;
+    }
+
+    /** Durably moves further files to a finding, in the given order. It skips those that are missing. */
+    public static void addTo(Path finding, List<Path> files) throws IOException {
         for (Path file : files) {
             if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
                 Files.move(file, finding.resolve(file.getFileName()));
@@ -60,13 +67,10 @@ public record DamagedFiles(Path dataDirectory) {
                 DurableFile.force(Objects.requireNonNull(file.toAbsolutePath().getParent()));
             }
         }
-
-        LOG.warn("set damaged data aside: files={}, to={}", files, finding);
-        return finding;
     }
 
-    /** Like {@link #setAside(Path)}, but leaves the file in place, for a caller that replaces it atomically. */
-    public void keepCopy(Path damaged) throws IOException {
+    /** Copies a file to a new finding, and returns that directory. For a caller that replaces the file atomically. */
+    public Path keepCopy(Path damaged) throws IOException {
         Path finding = newFinding();
         Path copy = finding.resolve(damaged.getFileName());
         try {
@@ -76,6 +80,7 @@ public record DamagedFiles(Path dataDirectory) {
         }
 
         LOG.warn("replacing a damaged or missing file: file={}, copyIn={}", damaged, finding);
+        return finding;
     }
 
     /** A link keeps even a file that cannot be read now. */
@@ -101,7 +106,8 @@ public record DamagedFiles(Path dataDirectory) {
         return FileTree.files(directory());
     }
 
-    private Path newFinding() throws IOException {
+    /** Creates the directory of the next finding. */
+    public Path newFinding() throws IOException {
         synchronized (DamagedFiles.class) { // any component may create an instance
             Files.createDirectories(directory());
             deleteOldest();

@@ -43,11 +43,13 @@ public final class FileCopy {
                 out.write(header);
 
                 // Not transferTo, which may share the source's blocks.
-                ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-                from.position(position);
-                while (from.read(buffer.clear()) >= 0) {
-                    out.write(buffer.array(), 0, buffer.position());
-                }
+                long at = position;
+                ByteBuffer chunk;
+                do {
+                    chunk = Reread.range(from, at, BUFFER_BYTES);
+                    out.write(chunk.array(), 0, chunk.limit());
+                    at += chunk.limit();
+                } while (chunk.limit() == BUFFER_BYTES);
                 to.force(true);
             }
             Files.setLastModifiedTime(temporary, Files.getLastModifiedTime(source)); // for erasure

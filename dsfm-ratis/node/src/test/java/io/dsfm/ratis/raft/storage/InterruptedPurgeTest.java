@@ -12,29 +12,39 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a process leaves that dies while Ratis purges the log. */
 final class InterruptedPurgeTest {
 
-    @TempDir
+    private RaftDirectory group;
     private Path directory;
 
+    @BeforeEach
+    void createDirectory(@TempDir Path data) throws IOException {
+        group = RaftDirectory.of(data, "group");
+        directory = Files.createDirectories(group.segments());
+    }
+
     @Test
-    void whatIsBeforeTheGapGoesIfASnapshotHoldsIt() throws Exception {
+    void whatIsBeforeTheGapIsSetAsideIfASnapshotHoldsIt() throws Exception {
         write("log_0-9", "log_10-19", "log_30-39", "log_inprogress_40", "raft-meta");
 
-        InterruptedPurge.finish(directory, new EntryId(1, 29));
+        InterruptedPurge.finish(group, new EntryId(1, 29));
 
         assertThat(files()).containsExactly("log_30-39", "log_inprogress_40", "raft-meta");
+        assertThat(group.damagedFiles().files())
+                .extracting(file -> file.getFileName().toString())
+                .containsExactlyInAnyOrder("log_0-9", "log_10-19");
     }
 
     @Test
     void whatNoSnapshotHoldsStays() throws Exception {
         write("log_0-9", "log_10-19", "log_30-39", "log_inprogress_40");
 
-        InterruptedPurge.finish(directory, new EntryId(1, 28));
+        InterruptedPurge.finish(group, new EntryId(1, 28));
 
         assertThat(files()).containsExactly("log_0-9", "log_10-19", "log_30-39", "log_inprogress_40");
     }
@@ -43,7 +53,7 @@ final class InterruptedPurgeTest {
     void aLogWithoutAGapStaysWhole() throws Exception {
         write("log_0-9", "log_10-19", "log_inprogress_20");
 
-        InterruptedPurge.finish(directory, new EntryId(1, 19));
+        InterruptedPurge.finish(group, new EntryId(1, 19));
 
         assertThat(files()).containsExactly("log_0-9", "log_10-19", "log_inprogress_20");
     }
@@ -52,7 +62,7 @@ final class InterruptedPurgeTest {
     void aLogThatEndsBeforeTheSnapshotGoes() throws Exception {
         write("log_0-9", "log_inprogress_10", "raft-meta");
 
-        InterruptedPurge.finish(directory, new EntryId(1, 11));
+        InterruptedPurge.finish(group, new EntryId(1, 11));
 
         assertThat(files()).containsExactly("raft-meta");
     }
@@ -61,7 +71,7 @@ final class InterruptedPurgeTest {
     void aLogThatHasAnotherEntryInThePlaceOfTheSnapshotsLastGoes() throws Exception {
         write("log_0-9", "log_inprogress_10", "raft-meta");
 
-        InterruptedPurge.finish(directory, new EntryId(2, 5));
+        InterruptedPurge.finish(group, new EntryId(2, 5));
 
         assertThat(files()).containsExactly("raft-meta");
     }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.group.election;
 import io.dsfm.ratis.node.group.membership.MembershipVersion;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.Reread;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -151,12 +152,10 @@ public final class VoteBackupFile implements AutoCloseable {
     private static List<Slot> intactSlots(FileChannel file) throws IOException {
         List<Slot> slots = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES);
-            while (bytes.hasRemaining() && file.read(bytes, (long) i * SLOT_BYTES + bytes.position()) > 0) {}
-            if (bytes.hasRemaining()) {
+            ByteBuffer bytes = Reread.range(file, (long) i * SLOT_BYTES, SLOT_BYTES);
+            if (bytes.limit() < SLOT_BYTES) {
                 continue;
             }
-            bytes.flip();
             Slot slot = new Slot(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
             boolean isIntact = slot.version() > 0 && bytes.getLong() == checksum(slot);
             if (isIntact) {

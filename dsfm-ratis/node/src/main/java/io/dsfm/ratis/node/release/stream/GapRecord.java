@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.stored.results.Gap;
 import io.dsfm.ratis.stored.results.ResultFile;
 import io.dsfm.ratis.stored.results.ResultStore;
+import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -54,8 +55,7 @@ final class GapRecord {
 
         searchedThrough = 0;
         try {
-            recordedFirst =
-                    Math.max(1, ByteBuffer.wrap(Files.readAllBytes(file)).getLong());
+            recordedFirst = Math.max(1, ByteBuffer.wrap(Reread.allBytes(file)).getLong());
         } catch (IOException | BufferUnderflowException e) {
             recordedFirst = Long.MAX_VALUE; // only a gap before the first file goes unnoticed
         }
@@ -104,7 +104,7 @@ final class GapRecord {
     private List<Gap> readLost() {
         List<Gap> lost = new ArrayList<>();
         try {
-            ByteBuffer stored = ByteBuffer.wrap(Files.readAllBytes(directory.resolve(LOST_FILE)));
+            ByteBuffer stored = ByteBuffer.wrap(Reread.allBytes(directory.resolve(LOST_FILE)));
             while (stored.remaining() >= GAP_BYTES) {
                 lost.add(new Gap(stored.getLong(), stored.getLong()));
             }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.release.stream;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -48,7 +49,7 @@ final class Revocation {
         Path file = directory.resolve(FILE);
         try {
             if (Files.exists(file)) {
-                ByteBuffer stored = withoutChecksum(Files.readAllBytes(file));
+                ByteBuffer stored = withoutChecksum(Reread.allBytes(file));
                 do {
                     choices.add(new Decisions.Choice(
                             stored.getLong(), new Input.Checkpoint(stored.getLong(), stored.getLong())));
