@@ -1,11 +1,11 @@
 package io.dsfm.ratis.application.jar;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.dsfm.ratis.application.jar.jvm.Registries;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**

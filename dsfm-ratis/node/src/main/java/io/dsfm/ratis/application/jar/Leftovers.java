@@ -1,6 +1,5 @@
 package io.dsfm.ratis.application.jar;
 
-import io.dsfm.ratis.application.jar.jvm.IsolationError;
 import io.dsfm.statemachine.StateMachine;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -72,9 +71,10 @@ final class Leftovers {
             }
         }
         if (place == Place.OUTSIDE) {
-            machine.requireRestore("create() does not return the initial state: the new state machine still has the data of the"
-                    + " last one, in a file or a database, or does not restore its own snapshot. Empty that store in create(),"
-                    + " and restart the node: variant=" + variant);
+            machine.requireRestore(
+                    "create() does not return the initial state: the new state machine still has the data of the"
+                            + " last one, in a file or a database, or does not restore its own snapshot. Empty that store in create(),"
+                            + " and restart the node: variant=" + variant);
         }
     }
 
@@ -154,7 +154,11 @@ final class Leftovers {
             return Finding.OTHER_DIGEST;
         }
 
-        try (FileChannel spool = FileChannel.open(Files.createTempFile("dsfm-state-", ".tmp"), StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
+        try (FileChannel spool = FileChannel.open(
+                Files.createTempFile("dsfm-state-", ".tmp"),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE)) {
             OutputStream out = new BufferedOutputStream(Channels.newOutputStream(spool)) {
                 @Override
                 public void close() throws IOException {

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.application.jar;
 
-import java.util.function.Function;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**

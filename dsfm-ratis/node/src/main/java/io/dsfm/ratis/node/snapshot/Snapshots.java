@@ -632,6 +632,9 @@ public final class Snapshots {
                     store.deleteUnusable();
                 }
             }
+            if (execution.feed().damagedThrough() >= 0 && retention.hasRoom()) {
+                return; // the snapshot of a repair must not displace intact files
+            }
             List<SnapshotName> all = store.list();
             long keptIndex =
                     all.size() < policy.kept() ? -1 : all.get(policy.kept() - 1).index();
@@ -673,6 +676,16 @@ public final class Snapshots {
             if (!isClosed) {
                 retention.compactBefore(index);
             }
+        }
+    }
+
+    /** Moves the snapshots before {@code index} to a new directory of the damaged files, and returns it. */
+    Path setAsideBefore(long index) throws IOException {
+        synchronized (directoryLock) {
+            if (isClosed) {
+                throw shuttingDown();
+            }
+            return store.setAsideBefore(index);
         }
     }
 

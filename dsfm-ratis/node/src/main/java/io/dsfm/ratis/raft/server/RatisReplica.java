@@ -21,6 +21,7 @@ import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.support.disk.DiskCalls;
 import io.dsfm.ratis.support.metrics.Exposition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -205,6 +206,16 @@ public final class RatisReplica implements Raft {
     /** Returns the retained segments to the log. It blocks while it reads them. */
     public void putBack(RetainedFiles retained) throws IOException {
         ((SegmentLog) division.getRaftLog()).putBack(retained);
+    }
+
+    @Override
+    public void setAside(long index, Path directory) {
+        ((SegmentLog) division.getRaftLog()).setAside(index, directory);
+    }
+
+    @Override
+    public void recheckDamage() throws IOException {
+        ((SegmentLog) division.getRaftLog()).recheckDamage();
     }
 
     /** The replica's calls to the disk. It must have started. */
