@@ -1,5 +1,7 @@
 package io.dsfm.ratis.cli.recovery;
 
+import io.dsfm.ratis.stored.backup.format.BackupReader;
+import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ByteProgress;
@@ -83,13 +85,15 @@ public final class BackupCommand extends GroupCommand {
 
     private int write(BackupSource source, OutputTarget target) throws Exception {
         try (OutputFile output = OutputFile.openPrivate(target)) {
-            receive(source, output.out());
+            BackupHeader header = receive(source, output.out());
             output.out().flush();
             Findings findings = check(output.temporary());
             output.finish();
             if (findings != null) {
                 print(file + ": " + findings.subject());
                 findings.parts().forEach(part -> print("  " + part));
+            } else {
+                reportUntried(header);
             }
             return ExitCode.OK.code();
         }
@@ -98,8 +102,9 @@ public final class BackupCommand extends GroupCommand {
     private int writeOut(BackupSource source) throws Exception {
         try {
             OutputStream out = StandardOutput.bytes();
-            receive(source, out);
+            BackupHeader header = receive(source, out);
             out.flush();
+            reportUntried(header);
             return ExitCode.OK.code();
         } catch (OutputException e) { // even a closed pipe is an error here, because there is no backup
             throw CommandException.failed("the backup is incomplete: " + e.getMessage(), e);
@@ -124,11 +129,23 @@ public final class BackupCommand extends GroupCommand {
         return source;
     }
 
-    private void receive(BackupSource source, OutputStream out) throws Exception {
+    /** A pipe gets no summary, so this goes to standard error. */
+    private void reportUntried(BackupHeader header) {
+        if (header.hasSnapshot() && !header.isKnownToRestore()) {
+            printError(BackupCheck.UNTRIED);
+        }
+    }
+
+    private BackupHeader receive(BackupSource source, OutputStream out) throws Exception {
         try (NodeClient client = group.connector().connect(source.node().address(), BackupDownload.PIECE_TIMEOUT)) {
             ByteProgress progress = new ByteProgress(err(), "received", System::nanoTime);
-            progress.of(new BackupDownload(client, client.backup(source.throughIndex(), isFromOldest), rate))
-                    .transferTo(out);
+            InputStream in = new BufferedInputStream(progress.of(new BackupDownload(client, client.backup(source.throughIndex(), isFromOldest), rate)));
+            in.mark(Integer.MAX_VALUE);
+            BackupHeader header = new BackupReader(in).header();
+            in.reset();
+            in.mark(0); // stops buffering
+            in.transferTo(out);
+            return header;
         } catch (IOException e) {
             if (e.getCause() instanceof GroupClientException failure) {
                 throw new CommandException(

@@ -66,6 +66,24 @@ final class StopRuleTest {
         assertThat(rule.judge(List.of(answer(alone))).outcome()).isEqualTo(Outcome.SAFE);
     }
 
+    @Test
+    void waitsWhileNoVariantRestoresTheSnapshotsUnlessAFixIsBeingRolledOut() {
+        assertWaits(n3 -> n3.addUnrestoringVariants("a"), "pass --ignore-snapshots");
+
+        StopRule rollingOut = new StopRule("n2", true);
+        rollingOut.judge(group(3, 100, n3 -> n3));
+        assertThat(rollingOut.judge(group(3, 100, n3 -> n3.addUnrestoringVariants("a"))).outcome()).isEqualTo(Outcome.SAFE);
+    }
+
+    @Test
+    void oneFaultyReaderAmongSeveralVariantsDoesNotMatter() {
+        UnaryOperator<Status.Builder> faulty = n3 -> n3.addUnrestoringVariants("b")
+                .addInstances(InstanceStatus.newBuilder().setVariant("b").setState("trusted"));
+        rule.judge(group(3, 100, faulty));
+
+        assertThat(rule.judge(group(3, 100, faulty)).outcome()).isEqualTo(Outcome.SAFE);
+    }
+
     private void assertWaits(UnaryOperator<Status.Builder> third, String reason) {
         rule.judge(group(3, 100, third));
         Verdict verdict = rule.judge(group(3, 100, third));
@@ -83,7 +101,7 @@ final class StopRuleTest {
                 .setLastLogIndex(index)
                 .setCommitIndex(index)
                 .setAppliedIndex(index)
-                .addInstances(InstanceStatus.newBuilder().setState("trusted"));
+                .addInstances(InstanceStatus.newBuilder().setVariant("a").setState("trusted"));
         for (int i = 1; i <= voters; i++) {
             common.addMembers(MemberStatus.newBuilder().setNode("n" + i).setVotes(true));
         }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli.node;
 
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -109,6 +110,7 @@ final class FixedJarTest {
     private final Map<Integer, DsfmNode> nodes = new HashMap<>();
     private String group = "live";
     private String deploy = "on";
+    private String snapshots = "{kept: 10}";
     private int members = 1;
 
     @AfterEach
@@ -247,6 +249,26 @@ final class FixedJarTest {
         }
         output(0, restore(archive, first(), "--until", "3"));
         start(1, first());
+        requireServes("fixed", 26);
+    }
+
+    @Test
+    void aFixIsCheckedAgainstTheRetainedLogIfNoSnapshotRestores() throws Exception {
+        snapshots = "{segment-bytes: 64KiB}";
+        runUntilArmed("writes-zero");
+        for (int round = 0; round < 3; round++) {
+            try (GroupClient client = client()) {
+                client.submit("0".repeat(60_000).getBytes(UTF_8)).join();
+            }
+            snapshotAll();
+        }
+        Path log = RaftDirectory.of(directory.resolve("live1"), "live").segments();
+        eventually("the log is compacted", () -> Stream.of(log.toFile().list()).noneMatch(name -> name.startsWith("log_0-")));
+        stopAll();
+
+        output(0, replaceJar(1, jar("fixed")));
+        start(1, first());
+
         requireServes("fixed", 26);
     }
 
@@ -419,10 +441,10 @@ final class FixedJarTest {
                 data-directory: %1$s%2$d
                 application: sum
                 deploy: %s
-                snapshots: {kept: 10}
+                snapshots: %s
                 variants: [{variant: plain, jar: '%s'}]
                 members: [%s]
-                """.formatted(group, node, deploy, jar, list);
+                """.formatted(group, node, deploy, snapshots, jar, list);
         return Files.writeString(directory.resolve(group + node + ".yaml"), text);
     }
 

@@ -175,11 +175,6 @@ public final class Retention {
         return execution.instances().stream().allMatch(each -> Builds.isService(each.provider()));
     }
 
-    /** Returns the index after which the node has the log, counting the retained files, or {@link Long#MAX_VALUE} if it retains none. */
-    public long retainedIndex() {
-        return retainedIndex;
-    }
-
     /** Whether publishing the draft would overwrite an intact snapshot that is known to restore with other bytes. */
     boolean wouldReplaceKnown(SnapshotStore.Temporary draft) throws IOException {
         SnapshotName stored = draft.stored();

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.upgrade;
 
+import java.util.stream.LongStream;
+import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.Fingerprint;
 import io.dsfm.ratis.application.jar.JarStore;
@@ -172,6 +174,13 @@ public final class JarKeeper {
         return log.startIndex() < 0 ? Math.max(0, snapshots.latestIndex()) : Math.max(0, log.startIndex() - 1);
     }
 
+    /** A fallback to the retained state executes the log from there, with the jars of that time. */
+    private long retainedIndex() throws IOException {
+        RetainedFiles retained = new RetainedFiles(snapshots.directory());
+        LongStream ofSegments = retained.segments().stream().mapToLong(segment -> Math.max(0, segment.firstIndex() - 1));
+        return LongStream.concat(ofSegments, retained.snapshots().stream().mapToLong(SnapshotName::index)).min().orElse(RetainedFiles.NONE);
+    }
+
     /** Returns the versions that executed the log that this node has, as far as it knows them. */
     Set<Integer> versionsOfLog() {
         return archive.spans().after(purgedIndex());
@@ -186,7 +195,7 @@ public final class JarKeeper {
                         .mapToLong(SnapshotName::index)
                         .min()
                         .orElse(0);
-        long keptIndex = Math.min(oldestIndex, purgedIndex());
+        long keptIndex = Math.min(Math.min(oldestIndex, purgedIndex()), retainedIndex());
         Set<Integer> needed = new HashSet<>(jars.neededFrom(keptIndex));
         needed.addAll(archive.spans().after(keptIndex));
         needed.add(running);

@@ -39,7 +39,11 @@ public final class OpenSegments implements Closeable {
      * @throws java.nio.file.NoSuchFileException if the node renamed or deleted a segment concurrently
      */
     public static OpenSegments in(Path directory) throws IOException {
-        List<SegmentName> all = SegmentName.in(directory);
+        return among(SegmentName.in(directory));
+    }
+
+    /** Like {@link #in}, among these segments, which are in index order. */
+    public static OpenSegments among(List<SegmentName> all) throws IOException {
         int first = Math.max(0, all.size() - 1);
         while (first > 0 && all.get(first - 1).endIndex() + 1 == all.get(first).firstIndex()) {
             first--;

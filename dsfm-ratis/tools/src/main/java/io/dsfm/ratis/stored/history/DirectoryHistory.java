@@ -33,7 +33,7 @@ record DirectoryHistory(StoredData data, Range range, long committedSequence, Cl
     /** Opens a directory as {@link History#open} describes. */
     static History open(Path directory, @Nullable RestorePoint start)
             throws IOException, ConfigException, DamagedDataException {
-        return open(directory, data -> chooseSnapshot(data, start));
+        return open(StoredData.open(directory), data -> chooseSnapshot(data, start));
     }
 
     interface Choice {
@@ -42,8 +42,8 @@ record DirectoryHistory(StoredData data, Range range, long committedSequence, Cl
         SnapshotName of(StoredData data) throws IOException, DamagedDataException;
     }
 
-    static History open(Path directory, Choice start) throws IOException, ConfigException, DamagedDataException {
-        StoredData data = StoredData.open(directory);
+    /** The history takes over {@code data}. */
+    static History open(StoredData data, Choice start) throws IOException, DamagedDataException {
         try {
             // A node stores only committed results. Without any, the leader's checkpoints are the best evidence.
             long committedSequence = data.streamedSequence() != 0

@@ -43,10 +43,10 @@ public interface History extends Closeable {
         return DirectoryHistory.open(path, start);
     }
 
-    /** Opens a data directory at one of its {@link StoredData#startingPoints}. */
+    /** Opens a data directory at one of its {@link StoredData#startingPoints}, which may be a retained one. */
     static History open(Path directory, @Nullable SnapshotName start)
             throws IOException, ConfigException, DamagedDataException {
-        return DirectoryHistory.open(directory, data -> start);
+        return DirectoryHistory.open(StoredData.openWithRetained(directory), data -> start);
     }
 
     /** Returns the history in a backup, whose jars the caller has unpacked into {@code directory}. It closes nothing. */

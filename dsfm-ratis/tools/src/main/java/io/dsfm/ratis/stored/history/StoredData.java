@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.history;
 
+import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
@@ -47,6 +48,15 @@ public record StoredData(
     private static final int OPEN_ATTEMPTS = 10;
 
     public static StoredData open(Path directory) throws IOException, ConfigException, DamagedDataException {
+        return open(directory, false);
+    }
+
+    /** Also includes the {@link RetainedFiles}, which may reach back much further. */
+    public static StoredData openWithRetained(Path directory) throws IOException, ConfigException, DamagedDataException {
+        return open(directory, true);
+    }
+
+    private static StoredData open(Path directory, boolean withRetained) throws IOException, ConfigException, DamagedDataException {
         DataIdentity identity = identity(directory);
         RaftDirectory storage = storage(directory);
         // First, so that a running node cannot commit other entries than those that are opened here.
@@ -57,9 +67,13 @@ public record StoredData(
             try {
                 // List the snapshots first. The log then connects to at least one of them, even after a concurrent
                 // purge.
-                List<SnapshotName> snapshots = snapshots(storage);
+                List<SnapshotName> snapshots = new ArrayList<>(snapshots(storage));
+                RetainedFiles retained = new RetainedFiles(storage);
+                if (withRetained) {
+                    snapshots.addAll(retained.snapshots());
+                }
                 Skips skips = SkipFile.read(storage.path());
-                OpenSegments segments = OpenSegments.in(storage.segments());
+                OpenSegments segments = withRetained ? OpenSegments.among(retained.wholeLog()) : OpenSegments.in(storage.segments());
                 LoggedDecisions decisions = decisions(segments).with(skips);
                 List<SnapshotName> valid = snapshots.stream()
                         .filter(each -> !decisions.revoke(each, identity))

@@ -154,7 +154,7 @@ public final class JarReplacement {
 
     /** Returns the intact states that the log continues from, newest first. */
     private List<Start> starts() throws IOException, ConfigException, DamagedDataException {
-        try (StoredData data = StoredData.open(directory)) {
+        try (StoredData data = StoredData.openWithRetained(directory)) {
             List<Start> starts = new ArrayList<>();
             for (SnapshotName snapshot : data.startingPoints()) {
                 if (snapshot == null || SnapshotFile.isIntact(snapshot.file())) {

@@ -24,7 +24,7 @@ public final class BackupCheck {
     private static final String REMEDY =
             "use another backup; 'dsfm restore --until' restores the intact part before the damage";
 
-    private static final String UNTRIED = "the snapshot is not known to restore: the node had not tried it";
+    public static final String UNTRIED = "the snapshot is not known to restore: the node had not tried it";
 
     private BackupCheck() {}
 

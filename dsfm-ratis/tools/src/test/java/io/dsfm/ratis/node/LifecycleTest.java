@@ -1,0 +1,258 @@
+package io.dsfm.ratis.node;
+
+import org.junit.jupiter.api.Test;
+import java.nio.file.Files;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.time.Duration;
+import java.nio.file.Path;
+import io.dsfm.ratis.client.GroupClient;
+import org.junit.jupiter.api.io.TempDir;
+import io.dsfm.ratis.application.jar.Releases;
+import org.junit.jupiter.api.AfterEach;
+import io.dsfm.ratis.config.InstanceProfile;
+import org.junit.jupiter.api.Tag;
+import java.util.function.Consumer;
+import static io.dsfm.ratis.node.TestGroup.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Freezes the lifecycle table in {@code docs/concepts/state-machine.md}. Programs rely on these calls, so a change to an expected list
+ * breaks them.
+ */
+@Tag("slow")
+final class LifecycleTest {
+
+    /** The system property through which the jar, which shares only the JDK with the test, reports its calls. */
+    private static final String LISTENER = "lifecycle.listener";
+
+    /** Adds a row for each input, and replies with their number. Its digest does not look at the rows. */
+    private static final String SOURCE = """
+            package recorded;
+
+            import io.dsfm.statemachine.*;
+            import java.io.*;
+            import java.nio.ByteBuffer;
+            import java.nio.file.*;
+            import java.util.Map;
+
+            public class Provider implements StateMachineProvider {
+                public String application() { return "ledger"; }
+                public String variant() { return "rows"; }
+                public int specificationVersion() { return 1; }
+                public StateMachine create() { return create(Map.of()); }
+                public StateMachine create(Map<String, String> settings) { return new Machine(settings); }
+
+                @SuppressWarnings("unchecked")
+                static void report(String call) {
+                    ((java.util.function.Consumer<String>) System.getProperties().get("lifecycle.listener")).accept(call);
+                }
+
+                static class Machine implements StateMachine, AutoCloseable {
+                    static { report("initialize"); }
+                    static int staticRows;
+
+                    final String store;
+                    int ownRows;
+                    long digest;
+
+                    Machine(Map<String, String> settings) {
+                        store = settings.getOrDefault("store", "missing");
+                        report(store.equals("missing") ? "create without settings" : "create");
+                    }
+
+                    int add(int rows) {
+                        return switch (store) {
+                            case "fields" -> ownRows += rows;
+                            case "static" -> staticRows += rows;
+                            default -> addToFile(rows);
+                        };
+                    }
+
+                    int addToFile(int rows) {
+                        try (OutputStream file = new FileOutputStream(store, true)) {
+                            file.write(new byte[rows]);
+                            return (int) Files.size(Path.of(store));
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    }
+
+                    public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+                        digest++;
+                        outputs.reply(new byte[] {(byte) add(1)});
+                        report("execute");
+                    }
+                    public byte[] query(ByteBuffer query) { return new byte[] {(byte) add(0)}; }
+                    public void writeSnapshot(OutputStream out) throws IOException { out.write(add(0)); }
+                    public void restoreSnapshot(InputStream in) throws IOException {
+                        report("restore");
+                        int rows = in.read();
+                        digest = rows;
+                        add(Math.max(0, rows - add(0)));
+                    }
+                    public long digest() { return digest; }
+                    public void close() { report("close"); }
+                }
+            }
+            """;
+
+    @TempDir
+    private Path directory;
+
+    /** The calls of each node, except {@code execute}. */
+    private final List<String> calls = new CopyOnWriteArrayList<>();
+
+    private final AtomicInteger executed = new AtomicInteger();
+    private volatile boolean throwsOnce;
+    private TestGroup group;
+
+    @BeforeEach
+    void listen() {
+        Consumer<String> listener = call -> {
+            if (!call.equals("execute")) {
+                calls.add(call);
+            } else if (throwsOnce) {
+                throwsOnce = false;
+                throw new IllegalStateException("injected");
+            } else {
+                executed.incrementAndGet();
+            }
+        };
+        System.getProperties().put(LISTENER, listener);
+    }
+
+    @AfterEach
+    void stop() {
+        group.close();
+        System.getProperties().remove(LISTENER);
+    }
+
+    @Test
+    void aHealthyNodeHasOneMachineForItsWholeLife() throws Exception {
+        start("fields", "rows");
+        assertCalls("initialize", "create");
+
+        for (int rows = 1; rows <= 3; rows++) {
+            assertThat(submit()).isEqualTo(rows);
+            group.compact("n1");
+        }
+        assertCalls();
+        assertThat(executed).hasValue(3);
+
+        group.stop("n1");
+        assertCalls("close");
+    }
+
+    @Test
+    void aHealthyGroupAndItsFailoverCreateNoFurtherMachine() throws Exception {
+        start("fields", "rows", "rows", "rows");
+        int rows = 0;
+        for (String node : List.of("n1", "n2", "n3")) {
+            group.lead(node);
+            assertThat(submit()).isEqualTo(++rows);
+            group.compact(node);
+        }
+
+        assertThat(calls).filteredOn(call -> !call.equals("initialize")).containsExactly("create", "create", "create");
+    }
+
+    @Test
+    void aRestartClosesTheEmptyMachineBeforeItCreatesTheOneThatRestores() throws Exception {
+        start("fields", "rows");
+        submit();
+        group.compact("n1");
+        group.stop("n1");
+        calls.clear();
+
+        group.start("n1");
+
+        assertThat(submit()).isEqualTo(2);
+        assertCalls("create", "close", "create", "restore");
+    }
+
+    @Test
+    void aRebuildClosesTheMachineAndExaminesAnEmptyOneInTheSameClasses() throws Exception {
+        start("fields", "rows");
+        submit();
+        calls.clear();
+
+        throwsOnce = true;
+
+        assertThat(submit()).isEqualTo(2);
+        assertCalls("close", "create", "restore", "close", "create");
+    }
+
+    @Test
+    void rowsInAStaticFieldAreNotDoubledByARebuild() throws Exception {
+        start("static", "rows");
+        submit();
+
+        for (int rows = 2; rows <= 3; rows++) {
+            throwsOnce = true;
+            assertThat(submit()).isEqualTo(rows);
+        }
+    }
+
+    @Test
+    void rowsInAStaticFieldAreNotDoubledByARollback() throws Exception {
+        start("static", "rows", "rows", "rows");
+        group.lead("n1");
+        submit();
+        group.awaitCaughtUp();
+
+        try (GroupClient client = group.clientOf("n1")) {
+            client.ready().join();
+            group.isolate("n1");
+            var unused = client.submit(new byte[1]);
+            eventually("the isolated leader has executed the input", () -> executed.get() == 4);
+            group.awaitLeaderOtherThan("n1");
+            group.heal();
+            assertThat(unused.join().reply()).containsExactly(2);
+        }
+
+        group.awaitCaughtUp();
+        group.lead("n1");
+        assertThat(submit()).isEqualTo(3);
+    }
+
+    @Test
+    void anInstanceWhoseRowsRemainInAFileStopsAndSaysWhy() throws Exception {
+        start(directory.resolve("rows").toString(), "rows");
+        submit();
+        throwsOnce = true;
+
+        try (GroupClient client = group.client(100, Duration.ofSeconds(1))) {
+            var unused = client.submit(new byte[1]);
+            eventually("the instance says why", () -> group.status("n1").toString().contains("does not return the initial state"));
+        }
+
+        assertThat(directory.resolve("rows")).hasSize(2);
+    }
+
+    private void start(String store, String... nodes) throws Exception {
+        group = new TestGroup(directory.resolve("group"), nodes)
+                .configure(config -> config.withInstances(List.of(new InstanceProfile("rows", "", Map.of("store", store), null, jarOf(config.node()), InstanceProfile.Role.FULL))))
+                .start();
+    }
+
+    /** Nodes in one JVM would share the classes of one file. */
+    private Path jarOf(String node) {
+        Path jar = directory.resolve(node + ".jar");
+        return Files.exists(jar) ? jar : Releases.compile(jar, "recorded.Provider", SOURCE);
+    }
+
+    private int submit() {
+        try (GroupClient client = group.client()) {
+            return client.submit(new byte[1]).join().reply()[0];
+        }
+    }
+
+    private void assertCalls(String... expected) {
+        assertThat(calls).containsExactly(expected);
+        calls.clear();
+    }
+}
