@@ -123,8 +123,8 @@ public interface StateMachineProvider {
     }
 
     /**
-     * Whether DSFM may create a second machine with an instance's settings while that instance runs, in the same JVM or in
-     * another process. Return true only if machines share nothing, such as a file, a port or a database, and static
+     * Whether a node may create a second machine of its own accord, with the settings of a running instance, in the same JVM
+     * or in another process. A deploy, a shadow or a hung call leads to a second machine regardless. Return true only if machines share nothing, such as a file, a port or a database, and static
      * initializers take nothing of that kind. A node then checks its snapshots by restoring them in a short-lived process, and
      * can refill missing results. The default is false.
      */

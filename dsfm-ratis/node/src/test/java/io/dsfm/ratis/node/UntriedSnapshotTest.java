@@ -1,34 +1,35 @@
 package io.dsfm.ratis.node;
 
-import org.junit.jupiter.api.Test;
-import io.dsfm.ratis.config.Erasure;
-import java.util.concurrent.TimeUnit;
-import io.dsfm.ratis.stored.backup.BackupDownload;
-import java.time.Duration;
-import java.nio.file.Path;
-import io.dsfm.ratis.client.GroupClient;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
-import java.io.ByteArrayInputStream;
-import java.io.RandomAccessFile;
-import java.io.File;
-import io.dsfm.ratis.proto.Status;
-import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.stored.backup.ByteRate;
-import java.util.concurrent.CompletableFuture;
-import java.nio.ByteBuffer;
-import java.util.List;
-import io.dsfm.ratis.raft.storage.RetainedFiles;
-import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.stored.backup.format.BackupReader;
-import java.io.IOException;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.dsfm.ratis.node.PlantedBugs.Symptom;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.config.Erasure;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.node.PlantedBugs.Symptom;
+import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.raft.storage.RetainedFiles;
+import io.dsfm.ratis.stored.backup.BackupDownload;
+import io.dsfm.ratis.stored.backup.ByteRate;
+import io.dsfm.ratis.stored.backup.format.BackupReader;
+import java.io.ByteArrayInputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log outlives a snapshot that is not known to restore. The provider allows no second machine, as by default. */
 @Tag("slow")
@@ -162,7 +163,10 @@ final class UntriedSnapshotTest {
     }
 
     private void start(String layout, NodeConfig.Snapshots policy) throws Exception {
-        group = new TestGroup(directory, layout.split(" ")).with(bugs.catalog()).with(policy).start();
+        group = new TestGroup(directory, layout.split(" "))
+                .with(bugs.catalog())
+                .with(policy)
+                .start();
         group.lead("n1");
         submitNext();
     }
@@ -224,7 +228,10 @@ final class UntriedSnapshotTest {
     }
 
     private void awaitNothingRetained() {
-        eventually("nothing is retained", () -> !group.status("n1").hasKnownSnapshotIndex() && retainedFiles().isEmpty());
+        eventually(
+                "nothing is retained",
+                () -> !group.status("n1").hasKnownSnapshotIndex()
+                        && retainedFiles().isEmpty());
     }
 
     private RetainedFiles retained() {
@@ -237,7 +244,8 @@ final class UntriedSnapshotTest {
     }
 
     private BackupReader backup() throws Exception {
-        try (NodeClient node = NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
+        try (NodeClient node =
+                NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
             byte[] backup = new BackupDownload(node, node.backup(0, false), ByteRate.UNLIMITED).readAllBytes();
             return new BackupReader(new ByteArrayInputStream(backup));
         }

@@ -1,23 +1,29 @@
 package io.dsfm.ratis.node;
 
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.time.Duration;
-import java.nio.file.Path;
-import io.dsfm.ratis.client.GroupClient;
-import org.junit.jupiter.api.io.TempDir;
-import io.dsfm.ratis.application.jar.Releases;
-import org.junit.jupiter.api.AfterEach;
-import io.dsfm.ratis.config.InstanceProfile;
-import org.junit.jupiter.api.Tag;
-import java.util.function.Consumer;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import io.dsfm.ratis.LoggedLines;
+import io.dsfm.ratis.application.jar.Releases;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.node.instance.Instance;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Freezes the lifecycle table in {@code docs/concepts/state-machine.md}. Programs rely on these calls, so a change to an expected list
@@ -100,14 +106,16 @@ final class LifecycleTest {
             }
             """;
 
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+
     @TempDir
     private Path directory;
 
-    /** The calls of each node, except {@code execute}. */
+    /** The calls of all nodes, except {@code execute}. */
     private final List<String> calls = new CopyOnWriteArrayList<>();
 
     private final AtomicInteger executed = new AtomicInteger();
-    private volatile boolean throwsOnce;
+    private final AtomicBoolean throwsOnce = new AtomicBoolean();
     private TestGroup group;
 
     @BeforeEach
@@ -115,8 +123,7 @@ final class LifecycleTest {
         Consumer<String> listener = call -> {
             if (!call.equals("execute")) {
                 calls.add(call);
-            } else if (throwsOnce) {
-                throwsOnce = false;
+            } else if (throwsOnce.getAndSet(false)) {
                 throw new IllegalStateException("injected");
             } else {
                 executed.incrementAndGet();
@@ -151,7 +158,7 @@ final class LifecycleTest {
     void aHealthyGroupAndItsFailoverCreateNoFurtherMachine() throws Exception {
         start("fields", "rows", "rows", "rows");
         int rows = 0;
-        for (String node : List.of("n1", "n2", "n3")) {
+        for (String node : NODES) {
             group.lead(node);
             assertThat(submit()).isEqualTo(++rows);
             group.compact(node);
@@ -171,72 +178,102 @@ final class LifecycleTest {
         group.start("n1");
 
         assertThat(submit()).isEqualTo(2);
-        assertCalls("create", "close", "create", "restore");
+        assertCalls("initialize", "create", "close", "create", "restore");
     }
 
     @Test
-    void aRebuildClosesTheMachineAndExaminesAnEmptyOneInTheSameClasses() throws Exception {
-        start("fields", "rows");
+    void aRebuildClosesTheMachineAndProbesAnEmptyOneInTheSameClasses() throws Exception {
+        start("fields", "rows", "rows", "rows");
         submit();
+        group.awaitCaughtUp();
         calls.clear();
 
-        throwsOnce = true;
+        throwsOnce.set(true);
 
         assertThat(submit()).isEqualTo(2);
+        assertAllNodesHave(2);
+        assertCalls("close", "create", "restore", "close", "create", "restore");
+    }
+
+    @Test
+    void aRollbackClosesTheMachineAndProbesAnEmptyOneInTheSameClasses() throws Exception {
+        start("fields", "rows", "rows", "rows");
+
+        rollBackSecondRow();
+
+        assertAllNodesHave(2);
         assertCalls("close", "create", "restore", "close", "create");
     }
 
     @Test
     void rowsInAStaticFieldAreNotDoubledByARebuild() throws Exception {
-        start("static", "rows");
+        start("static", "rows", "rows", "rows");
         submit();
+        group.awaitCaughtUp();
 
-        for (int rows = 2; rows <= 3; rows++) {
-            throwsOnce = true;
-            assertThat(submit()).isEqualTo(rows);
-        }
+        throwsOnce.set(true);
+
+        assertThat(submit()).isEqualTo(2);
+        assertAllNodesHave(2);
     }
 
     @Test
     void rowsInAStaticFieldAreNotDoubledByARollback() throws Exception {
         start("static", "rows", "rows", "rows");
-        group.lead("n1");
-        submit();
-        group.awaitCaughtUp();
 
-        try (GroupClient client = group.clientOf("n1")) {
-            client.ready().join();
-            group.isolate("n1");
-            var unused = client.submit(new byte[1]);
-            eventually("the isolated leader has executed the input", () -> executed.get() == 4);
-            group.awaitLeaderOtherThan("n1");
-            group.heal();
-            assertThat(unused.join().reply()).containsExactly(2);
-        }
+        rollBackSecondRow();
 
-        group.awaitCaughtUp();
-        group.lead("n1");
-        assertThat(submit()).isEqualTo(3);
+        assertAllNodesHave(2);
     }
 
     @Test
-    void anInstanceWhoseRowsRemainInAFileStopsAndSaysWhy() throws Exception {
-        start(directory.resolve("rows").toString(), "rows");
-        submit();
-        throwsOnce = true;
+    void anInstanceWhoseRowsRemainInAFileSaysWhyItStops() throws Exception {
+        start("file", "rows", "rows", "rows");
 
-        try (GroupClient client = group.client(100, Duration.ofSeconds(1))) {
-            var unused = client.submit(new byte[1]);
-            eventually("the instance says why", () -> group.status("n1").toString().contains("does not return the initial state"));
+        try (var logged = new LoggedLines(Instance.class, Level.ERROR)) {
+            rollBackSecondRow();
+
+            eventually(
+                    "the instance says why",
+                    () -> logged.lines().toString().contains("does not return the initial state"));
         }
+    }
 
-        assertThat(directory.resolve("rows")).hasSize(2);
+    /** Has n1 execute an input in an entry that is never committed. The client then sends it to the new leader. */
+    private void rollBackSecondRow() {
+        submit();
+        group.awaitCaughtUp();
+        calls.clear();
+        try (GroupClient client = group.clientOf("n1")) {
+            client.ready().join();
+            group.isolate("n1");
+            CompletableFuture<Result> second = client.submit(new byte[1]);
+            eventually("the isolated leader has executed the input", () -> executed.get() == 4);
+            group.awaitLeaderOtherThan("n1");
+            group.heal();
+            assertThat(second.join().reply()).containsExactly(2);
+        }
+    }
+
+    private void assertAllNodesHave(int rows) {
+        for (String node : NODES) {
+            group.lead(node);
+            try (GroupClient client = group.client()) {
+                assertThat(client.query(new byte[0]).join()).as(node).containsExactly(rows);
+            }
+        }
     }
 
     private void start(String store, String... nodes) throws Exception {
         group = new TestGroup(directory.resolve("group"), nodes)
-                .configure(config -> config.withInstances(List.of(new InstanceProfile("rows", "", Map.of("store", store), null, jarOf(config.node()), InstanceProfile.Role.FULL))))
+                .configure(config -> config.withInstances(List.of(instanceOf(config.node(), store))))
                 .start();
+        group.lead("n1");
+    }
+
+    private InstanceProfile instanceOf(String node, String store) {
+        String place = store.equals("file") ? directory.resolve(node + ".rows").toString() : store;
+        return new InstanceProfile("rows", "", Map.of("store", place), null, jarOf(node), InstanceProfile.Role.FULL);
     }
 
     /** Nodes in one JVM would share the classes of one file. */

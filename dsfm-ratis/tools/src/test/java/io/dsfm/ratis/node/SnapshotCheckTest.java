@@ -1,31 +1,32 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.stored.backup.ByteRate;
-import org.junit.jupiter.api.Test;
-import io.dsfm.ratis.node.snapshot.SnapshotChecks;
-import java.nio.file.Files;
-import io.dsfm.ratis.LoggedLines;
-import java.util.List;
-import ch.qos.logback.classic.Level;
-import io.dsfm.ratis.stored.backup.BackupDownload;
-import java.nio.file.Path;
-import io.dsfm.ratis.client.GroupClient;
-import org.junit.jupiter.api.io.TempDir;
-import io.dsfm.ratis.application.jar.Releases;
-import org.junit.jupiter.api.AfterEach;
-import java.io.ByteArrayInputStream;
-import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.stored.backup.format.BackupReader;
-import io.dsfm.ratis.config.InstanceProfile;
-import java.io.IOException;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.dsfm.ratis.stored.backup.format.BackupHeader;
-import io.dsfm.ratis.proto.Status;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import io.dsfm.ratis.LoggedLines;
+import io.dsfm.ratis.application.jar.Releases;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.node.snapshot.SnapshotChecks;
+import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.stored.backup.BackupDownload;
+import io.dsfm.ratis.stored.backup.ByteRate;
+import io.dsfm.ratis.stored.backup.format.BackupHeader;
+import io.dsfm.ratis.stored.backup.format.BackupReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A child process checks the snapshots of a provider that allows it. */
 @Tag("slow")
@@ -93,7 +94,9 @@ final class SnapshotCheckTest {
         takeSnapshot();
 
         eventually("the check has passed", () -> group.status("n1").getSnapshotKnownToRestore());
-        assertThat(restoringProcesses()).hasSize(1).doesNotContain(Long.toString(ProcessHandle.current().pid()));
+        assertThat(restoringProcesses())
+                .hasSize(1)
+                .doesNotContain(Long.toString(ProcessHandle.current().pid()));
     }
 
     @Test
@@ -141,9 +144,11 @@ final class SnapshotCheckTest {
     private void start(boolean allowsSecondMachine, String bug) throws Exception {
         Files.writeString(directory.resolve("bug"), bug);
         Files.createFile(directory.resolve("restores"));
-        Path jar = Releases.compile(directory.resolve("counter.jar"), "checked.Provider", SOURCE.formatted(directory, allowsSecondMachine));
+        Path jar = Releases.compile(
+                directory.resolve("counter.jar"), "checked.Provider", SOURCE.formatted(directory, allowsSecondMachine));
         group = new TestGroup(directory.resolve("group"), "counting")
-                .configure(config -> config.withInstances(List.of(InstanceProfile.of("counting").from(jar))))
+                .configure(config -> config.withInstances(
+                        List.of(InstanceProfile.of("counting").from(jar))))
                 .start();
     }
 
@@ -159,7 +164,8 @@ final class SnapshotCheckTest {
     }
 
     private BackupHeader backup() throws Exception {
-        try (NodeClient node = NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
+        try (NodeClient node =
+                NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
             byte[] backup = new BackupDownload(node, node.backup(0, false), ByteRate.UNLIMITED).readAllBytes();
             return new BackupReader(new ByteArrayInputStream(backup)).header();
         }

@@ -1,7 +1,5 @@
 package io.dsfm.ratis.cli.recovery;
 
-import io.dsfm.ratis.stored.backup.format.BackupReader;
-import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ByteProgress;
@@ -21,6 +19,8 @@ import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.stored.backup.BackupDownload;
 import io.dsfm.ratis.stored.backup.ByteRate;
+import io.dsfm.ratis.stored.backup.format.BackupHeader;
+import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.verify.BackupCheck;
 import io.dsfm.ratis.stored.verify.Findings;
 import java.io.BufferedInputStream;
@@ -139,7 +139,8 @@ public final class BackupCommand extends GroupCommand {
     private BackupHeader receive(BackupSource source, OutputStream out) throws Exception {
         try (NodeClient client = group.connector().connect(source.node().address(), BackupDownload.PIECE_TIMEOUT)) {
             ByteProgress progress = new ByteProgress(err(), "received", System::nanoTime);
-            InputStream in = new BufferedInputStream(progress.of(new BackupDownload(client, client.backup(source.throughIndex(), isFromOldest), rate)));
+            InputStream in = new BufferedInputStream(
+                    progress.of(new BackupDownload(client, client.backup(source.throughIndex(), isFromOldest), rate)));
             in.mark(Integer.MAX_VALUE);
             BackupHeader header = new BackupReader(in).header();
             in.reset();

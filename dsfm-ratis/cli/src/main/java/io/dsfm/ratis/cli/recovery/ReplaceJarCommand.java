@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "replace-jar",
         description = {
             "Replaces a deployed jar with a fixed build of the same version, on one node.",
-            "The fix must reproduce the results in the node's log. It runs from the node's next start on, and is included in backups, in the archive, and in what new members copy. The node may be running or stopped, and the group need not serve."
+            "The fix must reproduce the results in the node's log. It runs from the node's next start on, and is included in backups, in the archive, and in what new members copy. The group need not serve. Stop the node first, unless the fix is a service or allows a second machine."
         })
 public final class ReplaceJarCommand extends DsfmCommand {
 

@@ -72,7 +72,10 @@ final class StopRuleTest {
 
         StopRule rollingOut = new StopRule("n2", true);
         rollingOut.judge(group(3, 100, n3 -> n3));
-        assertThat(rollingOut.judge(group(3, 100, n3 -> n3.addUnrestoringVariants("a"))).outcome()).isEqualTo(Outcome.SAFE);
+        assertThat(rollingOut
+                        .judge(group(3, 100, n3 -> n3.addUnrestoringVariants("a")))
+                        .outcome())
+                .isEqualTo(Outcome.SAFE);
     }
 
     @Test

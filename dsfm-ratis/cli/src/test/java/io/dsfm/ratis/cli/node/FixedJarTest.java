@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli.node;
 
-import io.dsfm.ratis.raft.storage.RaftDirectory;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +16,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.preflight.VariantCheck;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,6 +61,7 @@ final class FixedJarTest {
                 public String variant() { return "plain"; }
                 public int specificationVersion() { return @VERSION@; }
                 public boolean readsSnapshotsOf(int other) { return true; }
+                public boolean allowsSecondMachine() { return BUG.matches("fixed|rebuilt|wrong.*"); }
                 public StateMachine create() {
                     fail("create");
                     return new Machine();
@@ -181,6 +182,15 @@ final class FixedJarTest {
     }
 
     @Test
+    void aFixThatAllowsNoSecondMachineIsCheckedOnlyOnAStoppedNode() throws Exception {
+        runUntilArmed("working");
+
+        assertThat(output(1, replaceJar(1, jar("exclusive")))).contains("n1 is running");
+        stopAll();
+        output(0, replaceJar(1, jar("exclusive")));
+    }
+
+    @Test
     void aFixMustReproduceTheLastResult() throws Exception {
         runUntilArmed("working");
         submit(7);
@@ -263,7 +273,9 @@ final class FixedJarTest {
             snapshotAll();
         }
         Path log = RaftDirectory.of(directory.resolve("live1"), "live").segments();
-        eventually("the log is compacted", () -> Stream.of(log.toFile().list()).noneMatch(name -> name.startsWith("log_0-")));
+        eventually(
+                "the log is compacted",
+                () -> Stream.of(log.toFile().list()).noneMatch(name -> name.startsWith("log_0-")));
         stopAll();
 
         output(0, replaceJar(1, jar("fixed")));

@@ -1,7 +1,5 @@
 package io.dsfm.ratis.node.upgrade;
 
-import java.util.stream.LongStream;
-import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.Fingerprint;
 import io.dsfm.ratis.application.jar.JarStore;
@@ -10,6 +8,7 @@ import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.LogReader;
+import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.wire.RateLimitedWarning;
@@ -24,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -177,8 +177,11 @@ public final class JarKeeper {
     /** A fallback to the retained state executes the log from there, with the jars of that time. */
     private long retainedIndex() throws IOException {
         RetainedFiles retained = new RetainedFiles(snapshots.directory());
-        LongStream ofSegments = retained.segments().stream().mapToLong(segment -> Math.max(0, segment.firstIndex() - 1));
-        return LongStream.concat(ofSegments, retained.snapshots().stream().mapToLong(SnapshotName::index)).min().orElse(RetainedFiles.NONE);
+        LongStream ofSegments =
+                retained.segments().stream().mapToLong(segment -> Math.max(0, segment.firstIndex() - 1));
+        return LongStream.concat(ofSegments, retained.snapshots().stream().mapToLong(SnapshotName::index))
+                .min()
+                .orElse(RetainedFiles.NONE);
     }
 
     /** Returns the versions that executed the log that this node has, as far as it knows them. */

@@ -1,19 +1,19 @@
 package io.dsfm.ratis.stored.snapshot;
 
-import java.util.Collections;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import java.util.Map;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Random;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.stored.snapshot.RestoreRecord.Attempt;
 import io.dsfm.ratis.stored.snapshot.RestoreRecord.Outcomes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class RestoreRecordTest {
     private static final SnapshotMark EARLY = new SnapshotMark(10, 1);
@@ -60,15 +60,18 @@ final class RestoreRecordTest {
             List<Outcomes> reports = new ArrayList<>();
             for (int i = 0; i < 6; i++) {
                 Attempt attempt = new Attempt(1 + random.nextInt(3), random.nextInt(4));
-                reports.add(random.nextInt(3) == 0
-                        ? new Outcomes(attempt, Map.of())
-                        : new Outcomes(Attempt.NONE, Map.of("v" + random.nextInt(2), attempt)));
+                reports.add(
+                        random.nextInt(3) == 0
+                                ? new Outcomes(attempt, Map.of())
+                                : new Outcomes(Attempt.NONE, Map.of("v" + random.nextInt(2), attempt)));
             }
             Outcomes first = reports.stream().reduce(Outcomes.NONE, Outcomes::merge);
 
             Collections.shuffle(reports, random);
 
-            assertThat(reports.stream().reduce(Outcomes.NONE, Outcomes::merge)).as("seed %d", seed).isEqualTo(first);
+            assertThat(reports.stream().reduce(Outcomes.NONE, Outcomes::merge))
+                    .as("seed %d", seed)
+                    .isEqualTo(first);
         }
     }
 

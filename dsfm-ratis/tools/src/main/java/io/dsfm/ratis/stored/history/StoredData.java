@@ -1,6 +1,5 @@
 package io.dsfm.ratis.stored.history;
 
-import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
@@ -8,6 +7,7 @@ import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.backup.LoggedDecisions;
 import io.dsfm.ratis.stored.directory.DataIdentity;
@@ -52,11 +52,13 @@ public record StoredData(
     }
 
     /** Also includes the {@link RetainedFiles}, which may reach back much further. */
-    public static StoredData openWithRetained(Path directory) throws IOException, ConfigException, DamagedDataException {
+    public static StoredData openWithRetained(Path directory)
+            throws IOException, ConfigException, DamagedDataException {
         return open(directory, true);
     }
 
-    private static StoredData open(Path directory, boolean withRetained) throws IOException, ConfigException, DamagedDataException {
+    private static StoredData open(Path directory, boolean withRetained)
+            throws IOException, ConfigException, DamagedDataException {
         DataIdentity identity = identity(directory);
         RaftDirectory storage = storage(directory);
         // First, so that a running node cannot commit other entries than those that are opened here.
@@ -73,7 +75,8 @@ public record StoredData(
                     snapshots.addAll(retained.snapshots());
                 }
                 Skips skips = SkipFile.read(storage.path());
-                OpenSegments segments = withRetained ? OpenSegments.among(retained.wholeLog()) : OpenSegments.in(storage.segments());
+                OpenSegments segments =
+                        withRetained ? OpenSegments.among(retained.wholeLog()) : OpenSegments.in(storage.segments());
                 LoggedDecisions decisions = decisions(segments).with(skips);
                 List<SnapshotName> valid = snapshots.stream()
                         .filter(each -> !decisions.revoke(each, identity))

@@ -18,6 +18,7 @@ import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.directory.StoppedDirectory;
 import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.history.StoredData;
 import io.dsfm.ratis.stored.replay.EntryListener;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * state that it can reach, which covers the most results. A snapshot that neither jar restores is passed over, because the bug may be in
  * its writer.
  *
- * <p>Threading: one thread; single use. The node may be running.
+ * <p>Threading: one thread; single use. The node may be running if the fix allows a second machine.
  *
  * <p>Failure: the directory changes only after all checks have passed.
  */
@@ -126,6 +127,7 @@ public final class JarReplacement {
         }
         try (TemporaryDirectory temporary = TemporaryDirectory.create("jars")) {
             StoredJar copy = load(temporary.path(), replaced);
+            requireSecondMachineAllowed();
             Checked newest = replayNewest(starts, timeout);
             return Optional.of(finish(starts, newest, copy));
         }
@@ -150,6 +152,24 @@ public final class JarReplacement {
             }
             return Optional.of(finish(starts, newest, copy));
         }
+    }
+
+    /** The replay's machines could otherwise open the files of a running instance. */
+    private void requireSecondMachineAllowed() throws IOException, RestoreException {
+        boolean isAllowed = fixed.stream()
+                .map(builds -> builds.get(0))
+                .allMatch(next -> Builds.isService(next) || next.allowsSecondMachine());
+        if (isAllowed) {
+            return;
+        }
+        StoppedDirectory.hold(directory)
+                .orElseThrow(
+                        () -> new RestoreException(
+                                Kind.NOT_THERE,
+                                config.node()
+                                        + " is running, and the replay would create a second state machine beside it; stop the node"
+                                        + " first, or return true from the fix's allowsSecondMachine() if its machines share no file or port"))
+                .close();
     }
 
     /** Returns the intact states that the log continues from, newest first. */
