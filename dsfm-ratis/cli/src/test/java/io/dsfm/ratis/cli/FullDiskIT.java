@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import static io.dsfm.ratis.node.TestGroup.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -8,6 +9,8 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -57,6 +60,41 @@ final class FullDiskIT {
                 Files.delete(filler);
                 group.start("n3");
                 group.awaitExecuted("n3", INPUTS + 1);
+            } finally {
+                processes.close();
+                run("umount", disk.toString());
+            }
+        }
+    }
+
+    @Test
+    void theRetainedLogGoesBeforeTheDiskIsFull() throws Exception {
+        try (DsfmProcesses processes = new DsfmProcesses(folder)) {
+            EchoGroup group = new EchoGroup(
+                    folder,
+                    processes,
+                    node -> "127.0.0.1",
+                    node -> "snapshots: {segment-bytes: 1MiB, every-bytes: 1MiB}\n");
+            Path disk = Files.createDirectories(group.data("n3"));
+            assumeTrue(
+                    run("mount", "-t", "tmpfs", "-o", "size=256m", "tmpfs", disk.toString()) == 0,
+                    "no file system can be mounted here");
+            try {
+                group.start("n3");
+                group.start("n1");
+                group.start("n2");
+                NodeConfig config = NodeConfigReader.read(group.config("n3"));
+                group.run("n1", "submit", "first");
+                submit(NodeConfigReader.read(group.config("n1")));
+                File retained =
+                        RaftDirectory.of(disk, config.group()).retained().toFile();
+                eventually("the log is retained", () -> retained.exists() && retained.list().length > 0);
+
+                Files.write(disk.resolve("filler"), new byte[(int) disk.toFile().getUsableSpace() - (16 << 20)]);
+
+                eventually("the retained log is deleted", () -> retained.list().length == 0);
+                group.run("n1", "submit", "last");
+                group.awaitExecuted("n3", INPUTS + 2);
             } finally {
                 processes.close();
                 run("umount", disk.toString());

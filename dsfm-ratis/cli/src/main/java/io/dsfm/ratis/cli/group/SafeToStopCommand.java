@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
         defaultValueProvider = GroupWait.LongDeadline.class,
         description = {
             "Waits until a node can be stopped without interrupting the group.",
-            "Succeeds once the other voters include a quorum that is ready and has caught up, unless no variant can restore the snapshots. The node then counts as stopped for other such commands, until it restarts or for 60 seconds. The command does not stop the node.",
-            "Exits with 1 if stopping is still unsafe at the deadline, and immediately if the group has fewer than three voters."
+            "Succeeds once the other voters include a quorum that is ready and has caught up. The node then counts as stopped for other such commands, until it restarts or for 60 seconds. The command does not stop the node.",
+            "Exits with 1 if stopping is still unsafe at the deadline, and immediately if the group has fewer than three voters, or no variant can restore the snapshots."
         })
 public final class SafeToStopCommand extends GroupCommand {
 

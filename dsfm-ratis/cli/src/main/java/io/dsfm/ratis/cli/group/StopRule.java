@@ -86,7 +86,7 @@ final class StopRule {
         }
         if (!ignoresSnapshots && wouldLoseState(statuses)) {
             return new Verdict(
-                    Outcome.NOT_YET,
+                    Outcome.NEVER,
                     "no variant can restore the snapshots, so the node may not get its state back; to roll out a fix, follow"
                             + " the runbook for DsfmSnapshotsDoNotRestore, and pass --ignore-snapshots");
         }

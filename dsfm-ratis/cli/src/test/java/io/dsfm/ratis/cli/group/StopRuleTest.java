@@ -67,8 +67,11 @@ final class StopRuleTest {
     }
 
     @Test
-    void waitsWhileNoVariantRestoresTheSnapshotsUnlessAFixIsBeingRolledOut() {
-        assertWaits(n3 -> n3.addUnrestoringVariants("a"), "pass --ignore-snapshots");
+    void refusesWhileNoVariantRestoresTheSnapshotsUnlessAFixIsBeingRolledOut() {
+        rule.judge(group(3, 100, n3 -> n3));
+        Verdict verdict = rule.judge(group(3, 100, n3 -> n3.addUnrestoringVariants("a")));
+        assertThat(verdict.outcome()).isEqualTo(Outcome.NEVER);
+        assertThat(verdict.reason()).endsWith("pass --ignore-snapshots");
 
         StopRule rollingOut = new StopRule("n2", true);
         rollingOut.judge(group(3, 100, n3 -> n3));

@@ -111,7 +111,7 @@ final class FixedJarTest {
     private final Map<Integer, DsfmNode> nodes = new HashMap<>();
     private String group = "live";
     private String deploy = "on";
-    private String snapshots = "{kept: 10}";
+    private String settings = "snapshots: {kept: 10}";
     private int members = 1;
 
     @AfterEach
@@ -264,18 +264,20 @@ final class FixedJarTest {
 
     @Test
     void aFixIsCheckedAgainstTheRetainedLogIfNoSnapshotRestores() throws Exception {
-        snapshots = "{segment-bytes: 64KiB}";
+        settings = "snapshots: {segment-bytes: 64KiB}\nlimits: {input-bytes: 1KiB, entry-bytes: 16KiB}";
         runUntilArmed("writes-zero");
         for (int round = 0; round < 3; round++) {
             try (GroupClient client = client()) {
-                client.submit("0".repeat(60_000).getBytes(UTF_8)).join();
+                for (int i = 0; i < 100; i++) {
+                    client.submit("0".repeat(1_000).getBytes(UTF_8)).join();
+                }
             }
             snapshotAll();
         }
         Path log = RaftDirectory.of(directory.resolve("live1"), "live").segments();
         eventually(
                 "the log is compacted",
-                () -> Stream.of(log.toFile().list()).noneMatch(name -> name.startsWith("log_0-")));
+                () -> Stream.of(log.toFile().list()).noneMatch(name -> name.matches("log_(0-.*|inprogress_0)")));
         stopAll();
 
         output(0, replaceJar(1, jar("fixed")));
@@ -453,10 +455,10 @@ final class FixedJarTest {
                 data-directory: %1$s%2$d
                 application: sum
                 deploy: %s
-                snapshots: %s
+                %s
                 variants: [{variant: plain, jar: '%s'}]
                 members: [%s]
-                """.formatted(group, node, deploy, snapshots, jar, list);
+                """.formatted(group, node, deploy, settings, jar, list);
         return Files.writeString(directory.resolve(group + node + ".yaml"), text);
     }
 
