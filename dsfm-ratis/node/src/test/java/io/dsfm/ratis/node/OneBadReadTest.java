@@ -119,7 +119,7 @@ final class OneBadReadTest {
     void aJarStaysValid() throws Exception {
         String sha256 = StoredJar.sha256(Files.write(directory.resolve("jar"), CONTENT));
 
-        withEachBadRead(data -> new StoredJar(data.resolve("jar"), 1, true, sha256).verify());
+        withEachBadRead(data -> new StoredJar(data.resolve("jar"), 1, true, sha256, null).verify());
     }
 
     @Test
