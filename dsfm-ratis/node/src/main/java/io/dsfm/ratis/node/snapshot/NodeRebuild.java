@@ -265,12 +265,11 @@ public final class NodeRebuild {
                 store.forgetRefusals();
             }
         } catch (IOException | RuntimeException e) {
-            boolean isRefused = e.getCause() instanceof RefusedSnapshotException;
-            hasRefusedCopy |= isRefused;
+            hasRefusedCopy |= e.getCause() instanceof RefusedSnapshotException;
             rebuilds.onAttempt(startNanos, System.nanoTime());
             if (!isPointless()) {
                 warning.log(LOG, Level.WARN, "failed", "cannot rebuild this node, will retry: " + e.getMessage());
-                if (isRefused && needsPeer) {
+                if (needsPeer) { // the member may need this node's state to confirm its snapshot
                     tryFallBack(neededIndex);
                 }
             }
