@@ -3,11 +3,13 @@ package io.dsfm.ratis.node.snapshot;
 import io.dsfm.ratis.application.host.HostCommand;
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.BuildIdentity;
+import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.memory.HostMemory;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -18,6 +20,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
@@ -57,6 +61,27 @@ final class CheckProcess {
         this.store = store;
         this.config = config;
         this.isCancelled = isCancelled;
+    }
+
+    /**
+     * Whether a child would find this very provider. It cannot find an object that an embedding program has put into its catalog,
+     * and another provider of the same name would prove nothing.
+     */
+    static boolean canLoad(Build build) {
+        if (build.profile().hasProgram()) {
+            return false;
+        }
+        return build.provider() instanceof VariantJar
+                || isListed(build.provider().getClass());
+    }
+
+    private static boolean isListed(Class<?> provider) {
+        try {
+            return ServiceLoader.load(StateMachineProvider.class, ClassLoader.getSystemClassLoader()).stream()
+                    .anyMatch(listed -> listed.type().equals(provider));
+        } catch (ServiceConfigurationError | LinkageError e) {
+            return false; // the child would meet the same error
+        }
     }
 
     CheckResult run(Build build, SnapshotName snapshot) throws InterruptedException {

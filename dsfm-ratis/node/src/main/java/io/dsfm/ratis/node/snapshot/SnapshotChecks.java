@@ -118,9 +118,9 @@ public final class SnapshotChecks implements Restorability {
     private List<Build> readers() {
         Map<String, Build> byVariant = new LinkedHashMap<>();
         for (Instance instance : execution.instances()) {
-            if (!instance.profile().hasProgram() && instance.provider().allowsSecondMachine()) {
-                byVariant.putIfAbsent(
-                        instance.provider().variant(), new Build(instance.profile(), instance.provider()));
+            Build build = new Build(instance.profile(), instance.provider());
+            if (build.provider().allowsSecondMachine() && CheckProcess.canLoad(build)) {
+                byVariant.putIfAbsent(build.provider().variant(), build);
             }
         }
         return List.copyOf(byVariant.values());
