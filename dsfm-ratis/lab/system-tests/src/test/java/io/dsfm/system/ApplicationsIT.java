@@ -105,9 +105,7 @@ final class ApplicationsIT {
         layout = tested;
         System.out.println("progress: " + layout);
         startGroup();
-        // With several variants, all trial restores share one more copy of the classes.
-        boolean hasSpare = layout.variants().stream().distinct().count() > 1;
-        long machines = layout.variants().size() + (hasSpare ? 1L : 0L);
+        long machines = layout.variants().size();
 
         for (NotaryNode node : nodes) {
             assertServes(node);

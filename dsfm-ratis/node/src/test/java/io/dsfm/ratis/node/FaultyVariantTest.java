@@ -14,6 +14,7 @@ import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.PlantedBugs.Symptom;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.snapshot.Retention;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.stored.backup.BackupDownload;
 import io.dsfm.ratis.stored.backup.ByteRate;
@@ -23,7 +24,6 @@ import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -76,14 +76,7 @@ final class FaultyVariantTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "a+b, a, FORGETS",
-        "a+b, b, FORGETS",
-        "a+b, b, THROWS",
-        "a+b, b, HANGS",
-        "a b c, b, FORGETS",
-        "a b c, b, THROWS"
-    })
+    @CsvSource({"a+b, b, THROWS", "a+b, b, HANGS", "a b c, b, THROWS"})
     void anotherVariantReplacesAFaultyWriter(String layout, String faulty, Symptom symptom) throws Exception {
         start("earliest", layout);
         bugs.plant(faulty, "writeSnapshot", symptom);
@@ -100,62 +93,104 @@ final class FaultyVariantTest {
         assertSnapshotRestores("n2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"a, a", "a a a, a", "a+b, a", "a+b, b", "a b c, b"})
+    void aWriterThatForgetsAFieldLosesNoInput(String layout, String faulty) throws Exception {
+        start("earliest", layout);
+        bugs.plant(faulty, "writeSnapshot", Symptom.FORGETS);
+        compactAll();
+        submit("second");
+        compactAll(); // the variants of a node take turns
+
+        restartAll();
+
+        assertThat(submit("third")).isEqualTo(3);
+        assertThat(Set.copyOf(group.digestsAt(3))).hasSize(1);
+    }
+
     @Test
-    void aVariantThatCannotRestoreItsOwnSnapshotDoesNotVetoAnothers() throws Exception {
+    void aFieldThatIsForgottenOnlyAfterASoundSnapshotLosesNoInput() throws Exception {
+        start("earliest", "a");
+        compactAll();
+        restartAll(); // the first snapshot is now known to restore
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+        submit("second");
+        compactAll();
+
+        restartAll();
+
+        assertThat(submit("third")).isEqualTo(3);
+    }
+
+    @Test
+    void aVariantThatCannotRestoreItsOwnSnapshotDoesNotStopAnother() throws Exception {
         start("earliest", "a+b");
         bugs.plant("b", "writeSnapshot", Symptom.FORGETS);
         bugs.plant("b", "restoreSnapshot", Symptom.FORGETS);
 
-        assertSnapshotRestores("n1");
+        for (long count = 2; count <= 3; count++) {
+            compactAll();
+            restartAll();
+
+            assertThat(submit("next")).isEqualTo(count);
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a b c", "a b a"})
-    void aFormatThatOnlyItsWriterReadsIsNeverStored(String layout) throws Exception {
-        start("majority", layout);
-        await(group.node("n2").snapshot());
-        List<Path> sound = group.snapshotStore("n2").files();
-        bugs.plant("b", "writeSnapshot", Symptom.INVERTS);
-        bugs.plant("b", "restoreSnapshot", Symptom.INVERTS);
-        submit("second");
-        group.awaitCaughtUp();
+    @CsvSource({"a+b, a", "a+b, b", "a b c, b", "a b a, b"})
+    void aFormatThatOnlyItsWriterReadsLosesNoInputOnceTheWriterIsFixed(String layout, String faulty) throws Exception {
+        start("earliest", layout);
+        bugs.plant(faulty, "writeSnapshot", Symptom.INVERTS);
+        bugs.plant(faulty, "restoreSnapshot", Symptom.INVERTS);
+        compactAll();
+        restartAll();
+        assertThat(submit("second")).isEqualTo(2);
+        bugs.fixAll();
 
-        assertThatThrownBy(() -> await(group.node("n2").snapshot())).hasMessageContaining("does not restore");
-        assertThat(group.snapshotStore("n2").files()).isEqualTo(sound);
-        await(group.node("n3").snapshot());
-        await(group.node("n1").snapshot());
+        restartAll();
+
+        assertThat(submit("third")).isEqualTo(3);
+        assertThat(Set.copyOf(group.digestsAt(3))).hasSize(1);
     }
 
     @ParameterizedTest
     @CsvSource({
         "a+b, HANGS_IF_INVERTED",
         "a+b, EXHAUSTS_IF_INVERTED",
-        "a b c, HANGS_IF_INVERTED",
+        "b+a+c, HANGS_IF_INVERTED",
         "a b c, EXHAUSTS_IF_INVERTED"
     })
-    void aFormatOnWhichTheOtherVariantsChokeIsNeverStored(String layout, Symptom symptom) throws Exception {
+    void aFormatOnWhichTheOtherVariantsChokeLosesNoInput(String layout, Symptom symptom) throws Exception {
         start("earliest", layout);
-        bugs.plant("a", "writeSnapshot", Symptom.INVERTS);
-        bugs.plant("a", "restoreSnapshot", Symptom.INVERTS);
-        Stream.of("b", "c").forEach(variant -> bugs.plant(variant, "restoreSnapshot", symptom));
+        plantFormatOnlyFor("b", symptom);
 
-        assertThatThrownBy(() -> await(group.node("n1").snapshot())).hasMessageContaining("does not restore");
-        assertThat(group.snapshotStore("n1").files()).isEmpty();
-        assertThat(submit("second")).isEqualTo(2);
+        for (long count = 2; count <= 3; count++) {
+            compactAll();
+            restartAll();
+
+            assertThat(submit("next")).isEqualTo(count);
+        }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"b+a+c", "a b c"})
-    void readersThatHangInOneWritersSnapshotStillAcceptEachOthers(String layout) throws Exception {
-        start("earliest", layout);
-        bugs.plant("a", "writeSnapshot", Symptom.INVERTS);
-        bugs.plant("a", "restoreSnapshot", Symptom.INVERTS);
-        Stream.of("b", "c").forEach(variant -> bugs.plant(variant, "restoreSnapshot", Symptom.HANGS_IF_INVERTED));
-        if (group.isRunning("n2")) {
-            assertThatThrownBy(() -> await(group.node("n1").snapshot())).hasMessageContaining("does not restore");
-        }
+    /** A restart before the fix would hang on each node that has fetched the faulty writer's snapshot. */
+    @Test
+    void aFormatInWhichTheOtherNodesWouldHangLosesNoInputOnceItIsFixed() throws Exception {
+        start("earliest", "a b c");
+        plantFormatOnlyFor("b", Symptom.HANGS_IF_INVERTED);
+        compactAll();
+        assertThat(submit("second")).isEqualTo(2);
+        bugs.fixAll();
 
-        assertSnapshotRestores(group.isRunning("n2") ? "n2" : "n1");
+        restartAll();
+
+        assertThat(submit("third")).isEqualTo(3);
+        assertThat(Set.copyOf(group.digestsAt(3))).hasSize(1);
+    }
+
+    private void plantFormatOnlyFor(String writer, Symptom ofOthers) {
+        Stream.of("a", "b", "c").forEach(variant -> bugs.plant(variant, "restoreSnapshot", ofOthers));
+        bugs.plant(writer, "writeSnapshot", Symptom.INVERTS);
+        bugs.plant(writer, "restoreSnapshot", Symptom.INVERTS);
     }
 
     @ParameterizedTest
@@ -170,7 +205,6 @@ final class FaultyVariantTest {
     @Test
     void aSnapshotThatMakesItsReaderRunOutOfMemoryIsReplacedByTheLog() throws Exception {
         start("earliest", "a");
-        await(group.node("n1").snapshot()); // later ones are not tried
         bugs.plant("a", "writeSnapshot", Symptom.INVERTS);
         bugs.plant("a", "restoreSnapshot", Symptom.EXHAUSTS_IF_INVERTED);
         submit("second");
@@ -182,40 +216,21 @@ final class FaultyVariantTest {
         assertThat(submit("third")).isEqualTo(3);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"a", "a a a"})
-    void aFieldThatTheOnlyVariantForgetsIsFoundBeforeAnyNodeStoresIt(String layout) throws Exception {
-        start("earliest", layout);
-        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
-
-        for (String node : Stream.of("n1", "n2", "n3").filter(group::isRunning).toList()) {
-            assertThatThrownBy(() -> await(group.node(node).snapshot()), "a snapshot that forgets a field was stored")
-                    .hasMessageContaining("does not restore");
-            assertThat(group.snapshotStore(node).files()).isEmpty();
-        }
-        assertThat(submit("second")).isEqualTo(2);
-        assertThat(Set.copyOf(group.digestsAt(2))).hasSize(1);
-    }
-
-    @Test
-    void anEarlySnapshotDoesNotUseUpTheTrial() throws Exception {
-        start("earliest", "a");
-        takeUntriedFaultySnapshot();
-        eventually("the state has grown", () -> submit("next") == 8);
-
-        assertThatThrownBy(() -> await(group.node("n1").snapshot())).hasMessageContaining("does not restore");
-        assertThat(submit("next")).isEqualTo(9);
-    }
-
     @Test
     void aNodeWhoseSnapshotDoesNotRestoreReplaysItsLogAndBacksUpAnother() throws Exception {
         start("earliest", "a");
-        takeUntriedFaultySnapshot();
+        await(group.node("n1").snapshot());
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+        submit("second");
+        await(group.node("n1").snapshot());
         group.stop("n1");
 
         group.start("n1");
 
         assertThat(submit("third")).isEqualTo(3);
+        eventually(
+                "the earlier snapshot is known to restore",
+                () -> retention("n1").knownIndex().orElse(0) > 0);
         try (NodeClient node =
                 NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
             byte[] backup = new BackupDownload(node, node.backup(0, false), ByteRate.UNLIMITED).readAllBytes();
@@ -223,28 +238,6 @@ final class FaultyVariantTest {
                             .sequence())
                     .isEqualTo(1);
         }
-    }
-
-    @Test
-    void aTrialDoesNotRiskTheOnlyCopyOfTheState() throws Exception {
-        start("earliest", "a");
-        group.compact("n1");
-        group.stop("n1");
-        group.start("n1");
-        assertThat(submit("second")).isEqualTo(2);
-        Files.write(group.snapshotStore("n1").files().get(0), new byte[100]);
-        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
-
-        await(group.node("n1").snapshot());
-
-        assertThat(submit("third")).isEqualTo(3);
-    }
-
-    private void takeUntriedFaultySnapshot() {
-        await(group.node("n1").snapshot());
-        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
-        submit("second");
-        await(group.node("n1").snapshot());
     }
 
     @Test
@@ -266,7 +259,6 @@ final class FaultyVariantTest {
     @Test
     void aNodeWhoseOnlySnapshotDoesNotRestoreGetsAnother() throws Exception {
         start("earliest", "a a a");
-        await(group.node("n2").snapshot()); // later ones are not tried
         bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
         group.compact("n2");
         group.stop("n2");
@@ -390,7 +382,6 @@ final class FaultyVariantTest {
     @Test
     void aNewMemberGetsTheLeadersOwnSnapshotIfAFollowersDoesNotRestore() throws Exception {
         start("earliest", "a a");
-        await(group.node("n2").snapshot()); // later ones are not tried
         try (PlantedBugs ofFollower = new PlantedBugs()) {
             group.stop("n2");
             group.with(ofFollower.catalog()).start("n2");
@@ -478,8 +469,7 @@ final class FaultyVariantTest {
 
     /** No instance executes the first input before the second is in the log. */
     private void assertBothSucceed(String one, String other) throws Exception {
-        List<Instance> all = Stream.of("n1", "n2", "n3")
-                .filter(group::isRunning)
+        List<Instance> all = running().stream()
                 .flatMap(node -> execution(node).instances().stream())
                 .toList();
         all.forEach(Instance::pause);
@@ -509,6 +499,30 @@ final class FaultyVariantTest {
         group.start("n1");
 
         assertThat(submit("next")).isEqualTo(6);
+    }
+
+    private List<String> running() {
+        return Stream.of("n1", "n2", "n3").filter(group::isRunning).toList();
+    }
+
+    /** Leaves each node with a new snapshot, and with no more of the earlier log than it insists on. */
+    private void compactAll() throws Exception {
+        for (String node : running()) {
+            if (retention(node).isHolding()) {
+                await(group.node(node).snapshot());
+            } else {
+                group.compact(node);
+            }
+        }
+    }
+
+    private Retention retention(String node) {
+        return group.node(node).parts().snapshotParts().snapshots().retention();
+    }
+
+    private void restartAll() throws Exception {
+        running().forEach(group::stop);
+        group.start();
     }
 
     private void assertSnapshotRestores(String node) throws Exception {

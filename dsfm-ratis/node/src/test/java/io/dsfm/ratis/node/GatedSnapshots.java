@@ -100,9 +100,7 @@ final class GatedSnapshots {
 
         @Override
         public long digest() {
-            if (Thread.currentThread().getName().contains("instance-")) { // a trial restore pauses no instance
-                digested.add(node);
-            }
+            digested.add(node);
             for (long end = System.nanoTime() + SLOW_DIGEST_NANOS; isDigestSlow && System.nanoTime() - end < 0; ) {
                 LockSupport.parkNanos(1_000_000);
             }

@@ -88,6 +88,11 @@ class LedgerMachine implements StateMachine {
             }
 
             @Override
+            public boolean allowsSecondMachine() {
+                return true;
+            }
+
+            @Override
             public StateMachine create() {
                 if (variant.equals("fragile") && fragilesMade.incrementAndGet() > 2) {
                     throw new IllegalStateException("injected: there were two already");
