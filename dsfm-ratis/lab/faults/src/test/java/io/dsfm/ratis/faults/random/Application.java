@@ -58,6 +58,7 @@ final class Application implements AutoCloseable {
         return (StateMachineProvider) Proxies.of(
                 List.of(StateMachineProvider.class), (method, arguments) -> switch (method.getName()) {
                     case "variant" -> variant;
+                    case "allowsSecondMachine" -> true; // for the refill of missing results
                     case "create" ->
                         arguments.length > 0 && ((Map<?, ?>) arguments[0]).get(NODE) instanceof String node
                                 ? FaultyMachine.create(correct, plan, bugs.of(node, variant))
