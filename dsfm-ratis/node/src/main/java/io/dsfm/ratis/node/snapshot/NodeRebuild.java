@@ -269,7 +269,7 @@ public final class NodeRebuild {
             rebuilds.onAttempt(startNanos, System.nanoTime());
             if (!isPointless()) {
                 warning.log(LOG, Level.WARN, "failed", "cannot rebuild this node, will retry: " + e.getMessage());
-                if (needsPeer) {
+                if (needsPeer) { // the member may need this node's state to confirm its snapshot
                     tryFallBack(neededIndex);
                 }
             }
