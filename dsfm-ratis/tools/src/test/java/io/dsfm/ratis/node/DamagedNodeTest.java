@@ -87,6 +87,7 @@ final class DamagedNodeTest extends VersionedGroup {
             "GROUP/compacted-terms",
             "GROUP/in_use.lock",
             "GROUP/restored-term",
+            "GROUP/restores",
             "GROUP/skipped-inputs",
             "GROUP/slow-calls");
 
@@ -96,7 +97,7 @@ final class DamagedNodeTest extends VersionedGroup {
             "GROUP/current/(log_.*|raft-meta|raft-meta\\.conf)|GROUP/sm/snapshot\\.[0-9_]+",
             "dsfm\\.properties|membership|members|stream/\\d+\\.results|jars/.*|peers-with-keys-\\d+",
             // A start reads none of these.
-            "damaged/.*|GROUP/tmp/.*|GROUP/sm/.*\\.md5|.*\\.(new|tmp)",
+            "damaged/.*|GROUP/retained/.*|GROUP/tmp/.*|GROUP/sm/.*\\.md5|.*\\.(new|tmp)",
             // Local snapshots and the disk engine have their own tests.
             "GROUP/local/.*|GROUP/portable-failed|engine-directories|dsfm-.*"));
 
@@ -107,7 +108,8 @@ final class DamagedNodeTest extends VersionedGroup {
     @ParameterizedTest
     @EnumSource
     void isRepairedOnALeaderAndAFollowerWhetherRunningOrStopped(Kind kind) throws Exception {
-        Path first = LedgerRelease.make(directory.resolve("1.jar"), 1, "any");
+        // Results are refilled on a second machine. For the other kinds, it would only cost a JVM for each snapshot.
+        Path first = LedgerRelease.make(directory.resolve("1.jar"), 1, kind == Kind.RESULTS ? "any second" : "any");
         group = new TestGroup(directory, "plain", "plain", "plain")
                 .with(new NodeConfig.Stream(4, 1 << 20, 1 << 20, 1 << 20, TestGroup.TIMEOUT))
                 .configure(config -> config.withInstances(List.of(PRESENT.from(first)))

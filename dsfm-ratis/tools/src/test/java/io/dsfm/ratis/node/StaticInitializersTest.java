@@ -84,10 +84,13 @@ final class StaticInitializersTest extends VersionedGroup {
                 directory.resolve(version + ".jar"), "statics.Provider", SOURCE.formatted(version, minVersion));
     }
 
+    private static StateMachineCatalog load(Path jar) {
+        return new StateMachineCatalog(Variants.all(new ApplicationClassPath(jar.toString())));
+    }
+
     private TestGroup group(InstanceProfile... instances) {
-        var onClassPath = Variants.all(new ApplicationClassPath(jar(1, 1).toString()));
         return new TestGroup(directory.resolve("group"), "counting")
-                .with(new StateMachineCatalog(onClassPath))
+                .with(load(jar(1, 1)))
                 .configure(config -> config.withInstances(List.of(instances))
                         .with(config.network().withDeploy(true)));
     }
@@ -197,6 +200,8 @@ final class StaticInitializersTest extends VersionedGroup {
             submit(client);
             group.node("n1").snapshot().get();
             group.stop("n1");
+            // Like a new process. Classes that have run would first be examined for leftovers, on another machine.
+            group.with(load(directory.resolve("1.jar")));
             events.clear();
             failFromSecond("create");
 

@@ -25,6 +25,7 @@ public final class LedgerRelease {
                 @Override public int minSpecificationVersion() { return "@RULES@".contains("both") ? 1 : @VERSION@; }
                 @Override public boolean canDowngradeTo(int earlier) { return "@RULES@".contains("back"); }
                 @Override public boolean readsSnapshotsOf(int other) { return other == @VERSION@ - 1 || "@RULES@".contains("any"); }
+                @Override public boolean allowsSecondMachine() { return "@RULES@".contains("second"); }
                 @Override public StateMachine create() { return new Ledger(); }
 
                 /** One .proto file with the method P. The file and its service have empty names. */
@@ -239,7 +240,8 @@ public final class LedgerRelease {
      *     restores no snapshot. {@code slow} takes 50 ms per input. {@code any} reads the snapshots of any version, and {@code stillborn} has a constructor that
      *     throws. With {@code both}, it also executes version 1, and with {@code back} it can return to it. {@code gate FILE} restores only once that file exists.
      *     With {@code audience}, the event of a fee has one. {@code exits} ends its process at {@code exit}, and {@code alone} cannot be
-     *     created in a process with the other version of a shadow. Only in such a process, {@code frail} throws and exits
+     *     created in a process with the other version of a shadow. Only in such a process, {@code frail} throws and exits.
+     *     {@code second} allows a second machine
      */
     public static Path make(Path jar, String rules) {
         return make(jar, 1, rules);
