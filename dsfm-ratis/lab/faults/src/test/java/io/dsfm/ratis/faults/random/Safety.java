@@ -3,6 +3,7 @@ package io.dsfm.ratis.faults.random;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.faults.random.Plan.Trait;
 import io.dsfm.ratis.faults.random.Violation.Check;
+import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.RestoreException;
 import java.io.IOException;
@@ -68,7 +69,7 @@ record Safety(
         } catch (IOException | RestoreException e) {
             // A correct build does not reproduce a wrong result, nor a service's fallback.
             boolean mayHaveFallback = plan.has(Trait.SERVICE) && Promise.mayFailCalls(plan.layout(), plan.bugs());
-            if (isCorrectnessPromised() && !mayHaveFallback) {
+            if (isCorrectnessPromised() && !mayHaveFallback && !isUntriedOfFaultyWriter(backup, e)) {
                 report.accept(new Violation(Check.BACKUP, e.getMessage()));
             }
             return;
@@ -89,6 +90,20 @@ record Safety(
                 Check.ONE_RESULT,
                 results.missingFrom(compared, backup.throughIndex(), mayLoseReplies())
                         .map(result -> "a restored backup lacks a result: " + result));
+    }
+
+    /** No child process can check this test's snapshots, so a backup may have a spoiled one. It must then not vouch for it. */
+    private boolean isUntriedOfFaultyWriter(Administration.Backup backup, Exception failure) {
+        boolean hasFaultyWriter = plan.bugs().stream()
+                .anyMatch(bug -> bug.method().equals("writeSnapshot") && bug.symptom() == Bug.Symptom.WRONG);
+        if (!hasFaultyWriter || !String.valueOf(failure.getMessage()).contains("cannot restore the snapshot")) {
+            return false;
+        }
+        try {
+            return !new BackupReader(backup.bytes().newInput()).header().isKnownToRestore();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** A faulty variant can stop any node, through its snapshots. A faulty disk may stop only its own. */
