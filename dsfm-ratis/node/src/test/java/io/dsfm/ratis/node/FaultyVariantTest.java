@@ -521,8 +521,10 @@ final class FaultyVariantTest {
     }
 
     private void restartAll() throws Exception {
-        running().forEach(group::stop);
-        group.start();
+        List<String> nodes = running();
+        nodes.forEach(group::stop);
+        // A node that has only ever restored its own format retains nothing. It needs a majority to supply a snapshot.
+        group.startAllOf(Stream.of("n1", "n3", "n2").filter(nodes::contains).toArray(String[]::new));
     }
 
     private void assertSnapshotRestores(String node) throws Exception {
