@@ -116,7 +116,7 @@ public final class RestoreRecord {
         restoredBy.keySet().removeIf(snapshot -> snapshot.index() < index);
     }
 
-    private void set(Outcomes next) {
+    private synchronized void set(Outcomes next) {
         outcomes = next;
         changes++;
     }
