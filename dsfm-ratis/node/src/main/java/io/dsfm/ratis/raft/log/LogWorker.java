@@ -178,9 +178,11 @@ final class LogWorker {
         });
     }
 
-    /** All nodes purge at about the same index, so a quorum would stall if their workers had to free the space. */
+    /**
+     * Deletes the files, except that those with entries after {@code retainedAfter} become {@link RetainedFiles}. All nodes purge at
+     * about the same index, so a quorum would stall if their workers had to free the space.
+     */
     @SuppressWarnings("try")
-    /** Deletes the files, except that those with entries after {@code retainedAfter} become {@link RetainedFiles}. */
     CompletableFuture<Void> purge(List<SegmentPath> files, long retainedAfter) {
         return change(() -> {
             try (var timed = metrics.purgeTime.time();
