@@ -93,7 +93,11 @@ public final class JdbcSink implements Sink {
         Row row = call((session, position, rows) -> {
             rows.prepare(session, position.find().lastEvent());
             position.create();
-            return position.fence(rows);
+            Row fenced = position.fence(rows);
+            if (rows.mayBeSeeded() && fenced.checkpoint().position() == null) {
+                position.onAwaitingFirstBatch();
+            }
+            return fenced;
         });
         lastEvent = row.lastEvent();
         hasPosition = row.checkpoint().position() != null;

@@ -202,6 +202,17 @@ final class PositionTable {
         }
     }
 
+    /** Records that a read model has a dump, which a crash could remove before the first batch. */
+    void onAwaitingFirstBatch() throws SQLException, SinkException {
+        StartRecord record = start;
+        if (record != null) {
+            session.transact(() -> {
+                record.writeIfSeeded();
+                return true;
+            });
+        }
+    }
+
     /** Records that a read model has started, if an earlier version did that, or its tables were still logged. */
     void onResumed() throws SQLException {
         if (start != null) {

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 final class StartRecord {
 
-    /** The start of an export that had a position before it had a record. */
+    /** The start of an export that had a position before it had a record, or that has a dump but no batch yet. */
     static final long UNKNOWN = 0;
 
     private final Table position;
@@ -86,6 +86,12 @@ final class StartRecord {
                 ResultSet row = select.executeQuery()) {
             row.next();
             position.session.execute(row.getString(1));
+        }
+    }
+
+    void writeIfSeeded() throws SQLException {
+        if (!isModelEmpty()) {
+            write(UNKNOWN);
         }
     }
 

@@ -208,6 +208,19 @@ final class PostgresSinkTest extends JdbcSinkContract {
     }
 
     @Test
+    void stopsIfACrashRemovesTheDumpBeforeTheFirstBatch() throws Exception {
+        createUnloggedModel();
+        execute("INSERT INTO " + table + " VALUES (90)");
+        fencedCounter();
+
+        emptyModel();
+
+        assertFails(Kind.PERMANENT, "from=91", () -> write(fencedCounter(), 91));
+        execute("INSERT INTO " + table + " VALUES (90)");
+        write(fencedCounter(), 91);
+    }
+
+    @Test
     void anUnloggedReadModelStartsEmptyAnywhereButIsRebuiltOnlyFromTheFirstSequence() throws Exception {
         createUnloggedModel();
         write(fencedCounter(), 91);
