@@ -301,7 +301,9 @@ final class DamagedLogTest {
                 group.start("n2");
             }
             assertHealthy(group, "n1");
-            assertThat(damaged("n1").count()).isZero();
+            assertThat(damaged("n1").count())
+                    .as("copies of the entries after a missing sector")
+                    .isEqualTo(2);
         }
     }
 

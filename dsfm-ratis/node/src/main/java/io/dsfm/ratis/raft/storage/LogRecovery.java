@@ -291,15 +291,16 @@ public record LogRecovery(
     }
 
     private void truncate(TornWrite tornWrite) throws IOException {
-        if (tornWrite.isOutOfOrder() && newest.index() > tornWrite.index()) {
-            group.damagedFiles().keepCopy(tornWrite.file()); // it may have complete entries that were committed
+        if (tornWrite.isOutOfOrder()) {
+            group.damagedFiles().keepCopy(tornWrite.file()); // the entries after the hole are complete
         }
         try (FileChannel file = FileChannel.open(tornWrite.file(), StandardOpenOption.WRITE)) {
             LOG.warn(
                     "truncating a torn write at the end of the log, probably caused by a power failure:"
-                            + " file={}, index={}, bytes={}, keptBytes={}",
+                            + " file={}, index={}, lastIndex={}, bytes={}, keptBytes={}",
                     tornWrite.file(),
                     tornWrite.index(),
+                    tornWrite.lastIndex(),
                     file.size(),
                     tornWrite.keptBytes());
             file.truncate(tornWrite.keptBytes());
