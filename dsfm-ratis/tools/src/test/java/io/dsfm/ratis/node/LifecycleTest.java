@@ -72,7 +72,7 @@ final class LifecycleTest {
 
                     int add(int rows) {
                         return switch (store) {
-                            case "fields" -> ownRows += rows;
+                            case "fields", "lazy" -> ownRows += rows;
                             case "static" -> staticRows += rows;
                             default -> addToFile(rows);
                         };
@@ -88,7 +88,7 @@ final class LifecycleTest {
                     }
 
                     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-                        digest++;
+                        digest = store.equals("lazy") ? ownRows + 101 : digest + 1;
                         outputs.reply(new byte[] {(byte) add(1)});
                         report("execute");
                     }
@@ -97,7 +97,7 @@ final class LifecycleTest {
                     public void restoreSnapshot(InputStream in) throws IOException {
                         report("restore");
                         int rows = in.read();
-                        digest = rows;
+                        digest = rows + (store.equals("lazy") ? 100 : 0);
                         add(Math.max(0, rows - add(0)));
                     }
                     public long digest() { return digest; }
@@ -116,12 +116,15 @@ final class LifecycleTest {
 
     private final AtomicInteger executed = new AtomicInteger();
     private final AtomicBoolean throwsOnce = new AtomicBoolean();
+    private final AtomicBoolean refusesOnce = new AtomicBoolean();
     private TestGroup group;
 
     @BeforeEach
     void listen() {
         Consumer<String> listener = call -> {
-            if (!call.equals("execute")) {
+            if (call.equals("restore") && refusesOnce.getAndSet(false)) {
+                throw new IllegalStateException("injected");
+            } else if (!call.equals("execute")) {
                 calls.add(call);
             } else if (throwsOnce.getAndSet(false)) {
                 throw new IllegalStateException("injected");
@@ -237,6 +240,34 @@ final class LifecycleTest {
                     "the instance says why",
                     () -> logged.lines().toString().contains("does not return the initial state"));
         }
+    }
+
+    @Test
+    void aFallbackAtStartupDoesNotReplayOntoTheRowsInAFile() throws Exception {
+        start("file", "rows");
+        submit();
+        group.node("n1").snapshot().join();
+        group.stop("n1");
+        refusesOnce.set(true);
+
+        try (var logged = new LoggedLines(Instance.class, Level.ERROR)) {
+            group.start("n1");
+
+            eventually(
+                    "the instance says why",
+                    () -> logged.lines().toString().contains("does not return the initial state"));
+        }
+        assertThat(directory.resolve("n1.rows")).hasSize(1);
+    }
+
+    @Test
+    void aDigestThatIsZeroUntilItsFirstUpdateIsNotTakenForLeftovers() throws Exception {
+        start("lazy", "rows", "rows", "rows");
+
+        rollBackSecondRow();
+
+        assertAllNodesHave(2);
+        assertCalls("close", "create", "restore", "close", "create");
     }
 
     /** Has n1 execute an input in an entry that is never committed. The client then sends it to the new leader. */

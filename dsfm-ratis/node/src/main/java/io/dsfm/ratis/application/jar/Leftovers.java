@@ -9,10 +9,10 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether a variant's new machine still sees the data of a closed one, such as the rows of a named in-memory database.
@@ -24,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: any thread that owns the classes that it passes.
  */
 final class Leftovers {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
 
     /** A larger initial state is examined only once, because that would otherwise slow down each restore. */
     private static final long REPEATED_BYTES_MAX = 1 << 20;
@@ -45,7 +43,10 @@ final class Leftovers {
         NONE,
         /** The machine does not restore its own snapshot. The restored rows may clash with the old ones. */
         REFUSES_OWN,
+        /** The restore changes the digest and the data, so the snapshot methods are at fault, or add to the old rows. */
         CHANGES_IN_RESTORE,
+        /** The restore changes only the digest, which did not cover the data before. */
+        HIDDEN_DATA,
         OTHER_DIGEST
     }
 
@@ -67,7 +68,7 @@ final class Leftovers {
             try {
                 initialDigest = machine.digest();
             } catch (RuntimeException e) {
-                LOG.debug("a new state machine has no digest: {}", e.toString()); // the next call quarantines it
+                initialDigest = null; // the next call quarantines the machine
             }
         }
         if (place == Place.OUTSIDE) {
@@ -82,8 +83,9 @@ final class Leftovers {
      * Returns the classes for the next machine. If they are not {@code held}, the caller holds them instead.
      *
      * @param held the caller's classes, which it has retained once
+     * @param warn logs a warning; a host process has no logging library
      */
-    ClassCopy choose(ClassCopy held, Function<ClassCopy, StateMachine> factory) {
+    ClassCopy choose(ClassCopy held, Function<ClassCopy, JarMachine> factory, Consumer<String> warn) {
         if (!held.hasRun() || place == Place.NOWHERE || place == Place.OUTSIDE) {
             return held;
         }
@@ -94,22 +96,22 @@ final class Leftovers {
             return held; // a restore could change the open machine's data
         }
         Finding found = examine(held, factory);
-        return found == Finding.NONE ? held : tryNewClasses(held, factory, found);
+        return found == Finding.NONE ? held : tryNewClasses(held, factory, found, warn);
     }
 
-    private ClassCopy tryNewClasses(ClassCopy held, Function<ClassCopy, StateMachine> factory, Finding found) {
+    private ClassCopy tryNewClasses(
+            ClassCopy held, Function<ClassCopy, JarMachine> factory, Finding found, Consumer<String> warn) {
         ClassCopy fresh = copies.takeNew();
         Finding again = found;
         try {
             again = examine(fresh, factory);
         } catch (RuntimeException | LinkageError e) {
-            LOG.warn("cannot load the application's classes again: variant={}, {}", variant, e.toString());
+            warn.accept("cannot load the application's classes again: variant=" + variant + ", " + e);
         }
         if (again == Finding.NONE) {
-            LOG.warn(
+            warn.accept(
                     "a new state machine still sees the data of the last one, through a static field or an in-memory database,"
-                            + " so each gets new classes from now on; drop that data in close(): variant={}",
-                    variant);
+                            + " so each gets new classes from now on; drop that data in close(): variant=" + variant);
             place = Place.CLASSES;
             return replace(held, fresh);
         }
@@ -117,7 +119,10 @@ final class Leftovers {
         copies.discard(fresh);
         fresh.release();
         // If no input has run, faulty snapshot methods are the likely cause. The log must then still replay.
-        if (found == Finding.OTHER_DIGEST || found == Finding.CHANGES_IN_RESTORE && copies.hasExecuted()) {
+        boolean isOutside = found == Finding.OTHER_DIGEST
+                || found == Finding.HIDDEN_DATA
+                || (found == Finding.CHANGES_IN_RESTORE && copies.hasExecuted());
+        if (isOutside) {
             place = Place.OUTSIDE;
         } else if (copies.hasExecuted()) {
             place = Place.NOWHERE;
@@ -130,17 +135,18 @@ final class Leftovers {
         return fresh;
     }
 
-    private Finding examine(ClassCopy classes, Function<ClassCopy, StateMachine> factory) {
-        StateMachine machine = factory.apply(classes);
-        Finding found;
-        try {
+    private Finding examine(ClassCopy classes, Function<ClassCopy, JarMachine> factory) {
+        JarMachine machine = factory.apply(classes);
+        Finding found = Finding.NONE;
+        try (machine) {
             found = examine(machine);
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("cannot examine a new state machine: variant={}, {}", variant, e.toString());
-            found = Finding.NONE; // an application need not support snapshots
-        } finally {
-            Machines.close(machine);
+        } catch (Exception e) {
+            return onExamined(classes, found); // an application need not support snapshots, and close() may throw
         }
+        return onExamined(classes, found);
+    }
+
+    private static Finding onExamined(ClassCopy classes, Finding found) {
         if (found == Finding.NONE) {
             classes.onClean();
         }
@@ -159,27 +165,54 @@ final class Leftovers {
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE)) {
-            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(spool)) {
-                @Override
-                public void close() throws IOException {
-                    flush(); // a machine may close its stream
-                }
-            };
-            machine.writeSnapshot(out);
-            out.flush();
+            Written before = write(machine, Channels.newOutputStream(spool));
             boolean isLarge = spool.size() > REPEATED_BYTES_MAX;
             try {
                 machine.restoreSnapshot(new BufferedInputStream(Channels.newInputStream(spool.position(0))));
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 return Finding.REFUSES_OWN;
             }
-            if (machine.digest() != digest) {
-                return Finding.CHANGES_IN_RESTORE;
+            // A snapshot of zeros holds no data, even if a cached digest is first computed in the restore.
+            if (machine.digest() != digest && before.hasData) {
+                Written after = write(machine, OutputStream.nullOutputStream());
+                return after.checksum.getValue() == before.checksum.getValue()
+                        ? Finding.HIDDEN_DATA
+                        : Finding.CHANGES_IN_RESTORE;
             }
             if (isLarge && place == Place.NOT_FOUND) {
                 place = Place.NOWHERE;
             }
             return Finding.NONE;
+        }
+    }
+
+    private static Written write(StateMachine machine, OutputStream target) throws IOException {
+        Written written = new Written(target);
+        machine.writeSnapshot(written);
+        written.flush();
+        return written;
+    }
+
+    /** Summarizes a snapshot on its way. A machine may close it, which leaves the target open. */
+    private static final class Written extends OutputStream {
+        private final OutputStream target;
+        private final CRC32C checksum = new CRC32C();
+        private boolean hasData;
+
+        Written(OutputStream target) {
+            this.target = new BufferedOutputStream(target);
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            hasData |= (byte) value != 0;
+            checksum.update(value);
+            target.write(value);
+        }
+
+        @Override
+        public void flush() throws IOException {
+            target.flush();
         }
     }
 }

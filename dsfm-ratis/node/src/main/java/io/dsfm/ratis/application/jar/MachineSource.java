@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the successive in-process machines of one instance, shadow or trial. They all run the same {@link ClassCopy}, which no
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: thread-safe. No application code runs under its lock.
  */
 public final class MachineSource {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MachineSource.class);
 
     private final Build build;
     private @Nullable ClassCopy held;
@@ -38,7 +42,7 @@ public final class MachineSource {
         Function<StateMachineProvider, StateMachine> factory = provider -> create(provider, settings);
         ClassCopy copy = takeHeld(jar);
         try {
-            ClassCopy clean = jar.withoutLeftovers(copy, factory);
+            ClassCopy clean = jar.withoutLeftovers(copy, factory, LOG::warn);
             if (!clean.equals(copy)) {
                 copy.release();
                 copy = clean;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.jar.JarFile;
 
@@ -241,7 +242,7 @@ public final class VariantJar implements StateMachineProvider {
             if (sharesStatics) {
                 return wrap(copies.original(), factory);
             }
-            ClassCopy classes = withoutLeftovers(copies.ofVariant(name), factory);
+            ClassCopy classes = withoutLeftovers(copies.ofVariant(name), factory, System.err::println);
             copies.replaceOfVariant(name, classes);
             return createIn(classes, factory);
         } catch (IsolationError e) {
@@ -254,8 +255,9 @@ public final class VariantJar implements StateMachineProvider {
     }
 
     /** Returns the classes for the next machine; see {@link Leftovers#choose}. A service keeps its state only in its tables. */
-    ClassCopy withoutLeftovers(ClassCopy held, Function<StateMachineProvider, StateMachine> factory) {
-        return Builds.isService(this) ? held : leftovers().choose(held, classes -> wrap(classes, factory));
+    ClassCopy withoutLeftovers(
+            ClassCopy held, Function<StateMachineProvider, StateMachine> factory, Consumer<String> warn) {
+        return Builds.isService(this) ? held : leftovers().choose(held, classes -> wrap(classes, factory), warn);
     }
 
     private Leftovers leftovers() {
