@@ -65,12 +65,11 @@ final class FixedServiceIT {
             assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(5);
 
             Files.createFile(armed);
-            node.restart(
-                    TIMEOUT,
-                    old -> old.withInstances(List.of(InstanceProfile.of("heap").from(fixed))));
+            InJvmCommand replaced = InJvmCommand.of("replace-jar", fixed, "--config", config);
+            assertThat(replaced.exitCode()).as(replaced.toString()).isZero();
+            node.restart(TIMEOUT, old -> old);
 
             assertThat(transfer(client)).isEqualTo(80);
-            assertThat(node.logFile()).content().contains("replaced the deployed jar of version 2");
         }
     }
 

@@ -10,6 +10,7 @@ import io.dsfm.ratis.application.jar.Releases;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.node.snapshot.SnapshotChecks;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.stored.backup.BackupDownload;
@@ -68,6 +69,7 @@ final class SnapshotCheckTest {
                             case "lacks memory" -> throw new OutOfMemoryError("injected");
                             case "is killed" -> Runtime.getRuntime().halt(137);
                             case "cannot read" -> Files.readString(FOLDER.resolve("missing"));
+                            case "needs rates" -> count = System.getProperty("checked.rates").length() == 14 ? in.read() : 0;
                             default -> count = in.read();
                         }
                     }
@@ -80,6 +82,7 @@ final class SnapshotCheckTest {
     private Path directory;
 
     private TestGroup group;
+    private ProcessOptions process;
     private int inputs;
 
     @AfterEach
@@ -141,6 +144,30 @@ final class SnapshotCheckTest {
         assertThat(status.getWarningsList()).isEmpty();
     }
 
+    @Test
+    void theCheckOfAHostProcessGetsItsSystemProperties() throws Exception {
+        process =
+                new ProcessOptions(null, List.of("-Dchecked.rates={\"eur\": 'one'}"), List.of(), ProcessOptions.NEVER);
+        start(true, "needs rates");
+
+        takeSnapshot();
+
+        eventually("the check has passed", () -> group.status("n1").getSnapshotKnownToRestore());
+    }
+
+    @Test
+    void anIoErrorInAHostProcessDoesNotStopCompaction() throws Exception {
+        process = new ProcessOptions(null, List.of(), List.of(), ProcessOptions.NEVER);
+        start(false, "cannot read");
+        takeSnapshot();
+        group.stop("n1");
+
+        group.start("n1");
+
+        assertThat(restoringProcesses()).isNotEmpty();
+        assertThat(group.status("n1").getUnrestoringVariantsList()).isEmpty();
+    }
+
     private void start(boolean allowsSecondMachine, String bug) throws Exception {
         Files.writeString(directory.resolve("bug"), bug);
         Files.createFile(directory.resolve("restores"));
@@ -148,7 +175,7 @@ final class SnapshotCheckTest {
                 directory.resolve("counter.jar"), "checked.Provider", SOURCE.formatted(directory, allowsSecondMachine));
         group = new TestGroup(directory.resolve("group"), "counting")
                 .configure(config -> config.withInstances(
-                        List.of(InstanceProfile.of("counting").from(jar))))
+                        List.of(InstanceProfile.of("counting").from(jar).in(process))))
                 .start();
     }
 

@@ -147,9 +147,7 @@ public final class RestoreCommand extends DsfmCommand {
         if (fixedJar != null) {
             return attempt.run(JarFallback.replacingWith(ReplaceJarCommand.open(fixedJar, config)));
         }
-        return isRereadable
-                ? JarFallback.run(chosen.all(), config.arbiter().stall(), attempt)
-                : attempt.run(JarFallback.ofPipe());
+        return isRereadable ? JarFallback.run(chosen.all(), attempt) : attempt.run(JarFallback.ofPipe());
     }
 
     private Outcome restoreWith(

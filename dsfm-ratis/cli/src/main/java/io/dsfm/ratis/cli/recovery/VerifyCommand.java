@@ -26,7 +26,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
@@ -109,7 +108,6 @@ public final class VerifyCommand extends DsfmCommand {
         try {
             return JarFallback.run(
                     installed,
-                    Duration.ZERO,
                     jars -> VariantFallback.run(
                             installed,
                             builds -> Files.isDirectory(local)

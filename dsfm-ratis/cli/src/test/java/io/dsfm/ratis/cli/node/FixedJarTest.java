@@ -73,7 +73,8 @@ final class FixedJarTest {
                     if (shows(where + "-throws")) throw new IllegalStateException("injected");
                     if (shows(where + "-lacks-memory")) throw new OutOfMemoryError("injected");
                     if (shows(where + "-cannot-read")) throw new UncheckedIOException(new IOException("injected"));
-                    while (shows(where + "-hangs")) java.util.concurrent.locks.LockSupport.parkNanos(10_000_000);
+                    long end = System.nanoTime() + (shows(where + "-is-slow") ? 11_000_000_000L : 0);
+                    while (shows(where + "-hangs") || System.nanoTime() - end < 0) java.util.concurrent.locks.LockSupport.parkNanos(10_000_000);
                 }
 
                 static final class Machine implements StateMachine {
@@ -121,15 +122,7 @@ final class FixedJarTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "restore-throws",
-                "restore-miscounts",
-                "restore-hangs",
-                "create-throws",
-                "execute-throws",
-                "execute-hangs"
-            })
+    @ValueSource(strings = {"restore-throws", "restore-miscounts", "create-throws", "execute-throws"})
     void aConfiguredFixReplacesADeployedJarThatCannotStart(String bug) throws Exception {
         runUntilArmed(bug);
         stopAll();
@@ -140,6 +133,28 @@ final class FixedJarTest {
         stopAll();
         start(1, first());
         requireServes("fixed", 26);
+    }
+
+    @Test
+    void aDeployedJarThatHangsIsReplacedOnACommand() throws Exception {
+        runUntilArmed("restore-hangs");
+        stopAll();
+
+        output(0, replaceJar(1, jar("fixed")));
+        start(1, first());
+
+        requireServes("fixed", 26);
+    }
+
+    @Test
+    void aDeployedJarThatRestoresSlowlyIsNotReplacedByAQuickerOne() throws Exception {
+        runUntilArmed("restore-is-slow");
+        stopAll();
+
+        start(1, jar("rebuilt"));
+
+        requireServes("restore-is-slow", 26);
+        assertThat(fixes(1)).isEmpty();
     }
 
     @Test
@@ -302,7 +317,7 @@ final class FixedJarTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"restore-throws", "execute-throws", "execute-hangs", "writes-zero"})
+    @ValueSource(strings = {"restore-throws", "execute-throws", "writes-zero"})
     void aRestoreUsesTheConfiguredFixOnceTheDeployedJarHasFailed(String bug) throws Exception {
         String backup = backUp(bug);
 

@@ -11,12 +11,16 @@ import io.dsfm.statemachine.internal.MachineInternals;
 import io.dsfm.statemachine.internal.MeasuredService;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.FileNotFoundException;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +42,8 @@ final class Host {
     private static final int REASON_MAX = 65_536;
     /** Means that the snapshot was written by this version. */
     private static final int OWN_VERSION = 0;
+
+    private static final int CAUSES_MAX = 64;
 
     final HostWatch watch = new HostWatch();
 
@@ -299,7 +305,7 @@ final class Host {
                 problem = "the state machine did not read its whole snapshot";
             }
         } catch (IOException | RuntimeException e) {
-            problem = RestoreFailure.describe(e);
+            problem = (isIoError(e) ? RestoreFailure.IO_ERROR : "") + RestoreFailure.describe(e);
         } catch (Error e) { // a problem of this process; an invalid snapshot would fail on every node
             throw new IOException("cannot restore snapshot", e);
         }
@@ -310,6 +316,15 @@ final class Host {
         } else {
             fail(problem);
         }
+    }
+
+    /** Only text reaches the node, so it cannot look at the causes. */
+    private static boolean isIoError(Throwable thrown) {
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(cause -> cause instanceof FileSystemException
+                        || cause instanceof FileNotFoundException
+                        || cause instanceof IOError);
     }
 
     private static final class Context implements InputContext {

@@ -24,18 +24,13 @@ public record FixedJar(Path file, int version) {
     /** A shorter time could take a cold JVM for a hung one. */
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(10);
 
-    /** Returns for how long a deployed jar must make no progress to count as hung. */
+    /** Returns for how long a jar must make no progress before its check is given up. */
     public static Duration timeout(Duration stall, List<StateMachineProvider> builds) {
         return Stream.concat(
                         Stream.of(TIMEOUT_MIN, stall),
                         builds.stream().map(build -> build.callTimeLimit().multipliedBy(2)))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-    }
-
-    /** The jar that replaces a hung one must be clearly quicker, or a rebuilt jar could win a slow call by chance. */
-    public static Duration timeoutOfFix(Duration timeout) {
-        return timeout.dividedBy(2);
     }
 
     /** Loads a jar to find its version. {@code variant} is any variant in it. */

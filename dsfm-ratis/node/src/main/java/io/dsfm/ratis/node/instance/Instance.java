@@ -101,7 +101,6 @@ public final class Instance implements Runnable {
 
     private volatile Progress progress;
     private volatile boolean isStopped;
-    private volatile boolean isGivenUp;
     private volatile boolean isHeldBack;
     private volatile boolean isPaused;
     private volatile boolean isBusyWithTask;
@@ -167,15 +166,9 @@ public final class Instance implements Runnable {
         if (!thread.isStarted()) {
             store.dispose(); // the node failed to start
         }
-        if (!thread.awaitEnd(state() == State.RESTORING || isGivenUp)) {
+        if (!thread.awaitEnd(state() == State.RESTORING)) {
             LOG.warn("instance did not stop in time, abandoning its thread: instance={}", this);
         }
-    }
-
-    /** Says that the instance is stuck, so that {@link #stop} need not wait, and the next start does not take its call for a crash. */
-    public void giveUpOnStop() {
-        isGivenUp = true;
-        gate.slot.onIdle();
     }
 
     /** Stops the instance without waiting for its thread, and unblocks anything that waits for it. */

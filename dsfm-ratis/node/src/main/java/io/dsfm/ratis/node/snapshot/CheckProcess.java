@@ -47,7 +47,7 @@ final class CheckProcess {
 
     /** The JVM options that the application may rely on. */
     private static final Pattern INHERITED =
-            Pattern.compile("(-D|--add-|--enable-|-Xss|-XX:MaxDirectMemorySize)[^\"]*");
+            Pattern.compile("(-D|--add-|--enable-|-Xss|-XX:MaxDirectMemorySize).*", Pattern.DOTALL);
 
     /** The properties among them that would make the child take the node's ports or log files. */
     private static final Pattern EXCLUSIVE =
@@ -124,8 +124,13 @@ final class CheckProcess {
         return all.stream()
                 .filter(INHERITED.asMatchPredicate())
                 .filter(EXCLUSIVE.asMatchPredicate().negate())
-                .map(option -> '"' + option + '"')
+                .map(CheckProcess::quoted)
                 .collect(Collectors.joining(" "));
+    }
+
+    /** The launcher has no escapes, but joins adjacent quoted parts. */
+    private static String quoted(String option) {
+        return '"' + option.replace("\"", "\"'\"'\"") + '"';
     }
 
     private Properties request(Build build, SnapshotName snapshot) {

@@ -28,7 +28,7 @@ public record StartWatch(
     /**
      * Returns true if no instance restores the newest snapshot, or too few get through the log. The caller must then close the node.
      *
-     * @param timeout the instances count as stuck once none has made progress for this long
+     * @param timeout the watch ends once the replay has made no progress for this long. That is no failure, because a call may only be slow
      */
     public boolean awaitFailure(Duration timeout, BooleanSupplier isStopping) {
         List<Instance> instances = execution.instances();
@@ -50,24 +50,15 @@ public record StartWatch(
             if (isRestored && finished >= instancesNeeded) {
                 return false;
             }
-            if (isRestored) { // only the highest counts, because an instance that is rebuilt again and again gets
-                // nowhere
-                executed = Math.max(
-                        executed,
-                        instances.stream()
-                                .mapToLong(each -> each.progress().sequence()
-                                        + each.progress().index())
-                                .sum());
-            }
-            long steps = isRestored
-                    ? executed
-                    : instances.stream().mapToLong(Instance::taskSteps).sum();
-            boolean isIdle = headway.idleNanos(steps, System.nanoTime()) > timeout.toNanos();
-            boolean isVerifyingFile = !isRestored && instances.stream().noneMatch(Instance::isBusyWithTask);
-            // A call that has ended the process before would end it in the check too, and nobody could skip it then.
-            if (isIdle && !isVerifyingFile && count(Fault.Kind.CRASHED) == 0) {
-                instances.forEach(Instance::giveUpOnStop);
-                return true;
+            // Only the highest counts, because an instance that is rebuilt again and again gets nowhere.
+            executed = Math.max(
+                    executed,
+                    instances.stream()
+                            .mapToLong(each ->
+                                    each.progress().sequence() + each.progress().index())
+                            .sum());
+            if (isRestored && headway.idleNanos(executed, System.nanoTime()) > timeout.toNanos()) {
+                return false;
             }
         }
         return false;

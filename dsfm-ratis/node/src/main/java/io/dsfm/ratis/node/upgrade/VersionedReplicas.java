@@ -298,7 +298,10 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     @Override
     public void onRefused(Path snapshot) {
-        snapshots.onRefused(snapshot, running().provider().variant());
+        StateMachineProvider provider = running().provider();
+        if (!Builds.isService(provider)) { // DSFM writes a service's snapshots, so this node has the wrong jar
+            snapshots.onRefused(snapshot, provider.variant());
+        }
     }
 
     @Override

@@ -32,7 +32,8 @@ public final class RefusedSnapshotException extends IOException {
                         || cause instanceof IOError
                         || cause instanceof KeyStorageException
                         || cause instanceof InterruptedIOException
-                        || cause instanceof ClosedByInterruptException);
+                        || cause instanceof ClosedByInterruptException
+                        || String.valueOf(cause.getMessage()).startsWith(RestoreFailure.IO_ERROR));
         return !isOfHost && !DiskFault.isEnvironmental(this) && !DiskFault.isDeviceError(this);
     }
 

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -67,7 +68,7 @@ public final class RestoreRecord {
     private final Map<SnapshotMark, Set<String>> restoredBy = new HashMap<>();
 
     private volatile Outcomes outcomes = Outcomes.NONE;
-    private volatile long changes;
+    private final AtomicLong changes = new AtomicLong();
 
     /** Guarded by {@link #fileLock}. */
     private long savedChanges;
@@ -82,7 +83,7 @@ public final class RestoreRecord {
 
     /** Counts the changes, so that a reader can tell whether to look again. */
     public long changes() {
-        return changes;
+        return changes.get();
     }
 
     /** Returns how many variants have restored the file here. */
@@ -118,7 +119,7 @@ public final class RestoreRecord {
 
     private synchronized void set(Outcomes next) {
         outcomes = next;
-        changes++;
+        changes.incrementAndGet();
     }
 
     /** It follows every attempt that this node knows of, even if another node's clock is ahead. */
@@ -157,7 +158,7 @@ public final class RestoreRecord {
     /** Writes the file if anything has changed. After a failure, the next call tries again. */
     public void save() {
         synchronized (fileLock) {
-            long current = changes;
+            long current = changes.get();
             try {
                 if (current != savedChanges) {
                     CheckedText.write(directory, FILE, text());

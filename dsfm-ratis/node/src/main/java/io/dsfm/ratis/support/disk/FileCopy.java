@@ -47,7 +47,7 @@ public final class FileCopy {
                 ByteBuffer chunk;
                 do {
                     chunk = Reread.range(from, at, BUFFER_BYTES);
-                    out.write(chunk.array(), 0, chunk.limit());
+                    out.write(chunk.array(), chunk.arrayOffset(), chunk.limit());
                     at += chunk.limit();
                 } while (chunk.limit() == BUFFER_BYTES);
                 to.force(true);

@@ -20,7 +20,8 @@ final class StatusFilterTest {
         Status.ancestors Status.former_members Leader.node Leader.client_address Leader.trouble MemberStatus.node MemberStatus.raft_address
         MemberStatus.client_address MemberStatus.http_address CommandProgress.activity MetricsEntry.key
         InstanceStatus.variant InstanceStatus.state InstanceStatus.name InstanceFault.kind InstanceFault.call
-        InstanceFault.method InstanceFault.cause InstanceFault.stack InstanceFault.description Status.dsfm_version\
+        InstanceFault.method InstanceFault.cause InstanceFault.stack InstanceFault.description Status.dsfm_version
+        Status.unrestoring_variants\
         """.split("\\s", -1));
 
     private static final List<String> FOR_OPERATORS =

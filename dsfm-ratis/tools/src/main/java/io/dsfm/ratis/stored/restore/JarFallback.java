@@ -7,7 +7,6 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +23,6 @@ public final class JarFallback {
     private static final Logger LOG = LoggerFactory.getLogger(JarFallback.class);
 
     private final List<StateMachineProvider> installed;
-    private final Duration stall;
     /** The jar that replaces the deployed one in this attempt. */
     private final @Nullable FixedJar fix;
     /** The jar for the next attempt, which is known once the stored jars are unpacked. */
@@ -32,9 +30,8 @@ public final class JarFallback {
 
     private boolean isOnlyAttempt;
 
-    private JarFallback(List<StateMachineProvider> installed, Duration stall, @Nullable FixedJar fix) {
+    private JarFallback(List<StateMachineProvider> installed, @Nullable FixedJar fix) {
         this.installed = installed;
-        this.stall = stall;
         this.fix = fix;
     }
 
@@ -43,14 +40,14 @@ public final class JarFallback {
         T run(JarFallback jars) throws E, RestoreException;
     }
 
-    /** Runs the deployed jars, however long they take. */
+    /** Runs only the deployed jars. */
     public static JarFallback none() {
-        return new JarFallback(List.of(), Duration.ZERO, null);
+        return new JarFallback(List.of(), null);
     }
 
     /** Runs the fix that an operator has named. */
     public static JarFallback replacingWith(FixedJar fix) {
-        return new JarFallback(List.of(), Duration.ZERO, fix);
+        return new JarFallback(List.of(), fix);
     }
 
     /** For a pipe, which allows no second attempt. An installed jar may replay the log, but it replaces nothing. */
@@ -61,9 +58,9 @@ public final class JarFallback {
     }
 
     /** Returns the first attempt that succeeds, or throws the deployed jar's failure. */
-    public static <T, E extends Exception> T run(
-            List<StateMachineProvider> installed, Duration stall, Attempt<T, E> attempt) throws E, RestoreException {
-        JarFallback first = new JarFallback(installed, stall, null);
+    public static <T, E extends Exception> T run(List<StateMachineProvider> installed, Attempt<T, E> attempt)
+            throws E, RestoreException {
+        JarFallback first = new JarFallback(installed, null);
         try {
             return attempt.run(first);
         } catch (RestoreException failure) {
@@ -73,15 +70,11 @@ public final class JarFallback {
             }
             LOG.warn("the deployed jar has failed, trying {}: {}", fix.file(), failure.getMessage());
             try {
-                T result = attempt.run(new JarFallback(installed, stall, fix));
+                T result = attempt.run(new JarFallback(installed, fix));
                 LOG.warn("{} has replaced the deployed jar of version {}", fix.file(), fix.version());
                 return result;
             } catch (RestoreException second) {
                 LOG.warn("{} is no fix: {}", fix.file(), second.getMessage());
-                if (JarFailures.isHang(failure) && JarFailures.isHang(second)) {
-                    LOG.warn("waiting for the deployed jar, which may only be slow");
-                    return attempt.run(none());
-                }
                 throw failure;
             }
         }
@@ -119,14 +112,12 @@ public final class JarFallback {
         return !isOnlyAttempt || StoredJar.in(directory).stream().anyMatch(jar -> jar.fix() != null);
     }
 
-    /** Runs a replay on a directory's jars. It has a time limit only if there is another jar to try. */
+    /** Runs a replay on a directory's jars. It has no time limit, because a jar that is slow has not failed. */
     <T> T replay(Path directory, JarFailures.Replay<T> replay)
             throws IOException, DamagedDataException, RestoreException {
-        Duration timeout = FixedJar.timeout(stall, installed);
-        if (fix != null) {
-            return installed.isEmpty() ? replay.run() : JarFailures.watch(FixedJar.timeoutOfFix(timeout), replay);
+        if (fix == null) {
+            next = FixedJar.among(installed, directory).orElse(null);
         }
-        next = FixedJar.among(installed, directory).orElse(null);
-        return next == null ? replay.run() : JarFailures.watch(timeout, replay);
+        return replay.run();
     }
 }

@@ -30,10 +30,12 @@ import io.dsfm.ratis.stored.restore.RestoreException.Kind;
 import io.dsfm.ratis.stored.results.NewestResult;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stream.ResultCodec;
+import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +61,9 @@ import org.slf4j.LoggerFactory;
 public final class JarReplacement {
 
     private static final Logger LOG = LoggerFactory.getLogger(JarReplacement.class);
+
+    /** A running node may delete a snapshot before its replay has begun. */
+    private static final int ATTEMPTS_MAX = 10;
 
     private final NodeConfig config;
     private final List<StateMachineProvider> configured;
@@ -115,6 +120,21 @@ public final class JarReplacement {
 
     /** Installs the fix on an operator's command. Returns nothing if the directory already uses this jar. */
     public Optional<Checked> install() throws IOException, ConfigException, DamagedDataException, RestoreException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return installOnce();
+            } catch (IOException | RestoreException e) {
+                boolean hasLostFile = DiskFault.causes(e).anyMatch(NoSuchFileException.class::isInstance);
+                if (!hasLostFile || attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+                LOG.info("starting again, because the node has moved a file: {}", e.getMessage());
+            }
+        }
+    }
+
+    private Optional<Checked> installOnce()
+            throws IOException, ConfigException, DamagedDataException, RestoreException {
         long content = Fingerprint.ofContent(fix.file());
         List<Start> starts = starts();
         long replaced = replacedJar(starts);
@@ -146,7 +166,7 @@ public final class JarReplacement {
             if (!hasFailed(first)) {
                 return Optional.empty();
             }
-            Checked newest = replayNewest(starts, FixedJar.timeoutOfFix(timeout));
+            Checked newest = replayNewest(starts, timeout);
             if (!starts.get(0).equals(first) && !hasFailed(starts.get(0))) {
                 return Optional.empty();
             }
@@ -219,6 +239,8 @@ public final class JarReplacement {
     /** Loads the builds, and returns a copy of the fix, which no build tool can overwrite during the check. */
     private StoredJar load(Path temporary, long replaced) throws IOException, RestoreException {
         StoredJar copy = fix.storeIn(temporary, replaced);
+        present.clear();
+        fixed.clear();
         for (String variant : config.fullInstances().stream()
                 .map(InstanceProfile::variant)
                 .distinct()
@@ -275,7 +297,7 @@ public final class JarReplacement {
             return false;
         } catch (RestoreException e) {
             LOG.warn("the deployed jar fails: {}", e.getMessage());
-            return JarFailures.isOfJar(e);
+            return JarFailures.isOfJar(e) && !JarFailures.isHang(e); // it may only be slow
         }
     }
 

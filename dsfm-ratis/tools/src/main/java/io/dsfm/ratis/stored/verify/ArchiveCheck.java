@@ -25,7 +25,6 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -340,7 +339,6 @@ public final class ArchiveCheck {
         List<StateMachineProvider> installed = Objects.requireNonNull(builds);
         return JarFallback.run(
                 installed,
-                Duration.ZERO,
                 jars -> VariantFallback.run(installed, left -> {
                     try (InputStream backup = range.open()) {
                         return Restore.dryRun(backup, left, groupDigest, jars);
