@@ -174,6 +174,7 @@ public final class BuiltinRun {
                 options.nodes(),
                 options.faults(),
                 options.faultInterval(),
+                history::acknowledged,
                 options.release().equals("committed") ? 1 : 2, // only committed survives the crash of a sole voter
                 new Random(seeds.nextLong()),
                 (function, description) -> history.add(
@@ -236,7 +237,7 @@ public final class BuiltinRun {
             return null;
         });
         long deadline = System.nanoTime() + options.timeLimit().toNanos();
-        while (!isTimeUp(deadline, history) && network.error() == null && !nemesisTask.isDone()) {
+        while (!isTimeUp(deadline, history, nemesis) && network.error() == null && !nemesisTask.isDone()) {
             TimeUnit.MILLISECONDS.sleep(WATCH_MILLIS);
         }
         // Clients keep running until all faults are healed, so that the history covers recovery too.
@@ -249,13 +250,13 @@ public final class BuiltinRun {
         faults = nemesis.counts();
     }
 
-    private boolean isTimeUp(long deadlineNanos, HistoryRecorder history) {
+    private boolean isTimeUp(long deadlineNanos, HistoryRecorder history, Nemesis nemesis) {
         long overtimeNanos = System.nanoTime() - deadlineNanos;
         if (overtimeNanos < 0) {
             return false;
         }
         return overtimeNanos >= overtimeMax.toNanos()
-                || missing(history.okCounts()).isEmpty();
+                || (missing(history.okCounts()).isEmpty() && !nemesis.hasYetToStrike());
     }
 
     private void finalPhase(List<Worker> workers, ExecutorService threads) throws InterruptedException {

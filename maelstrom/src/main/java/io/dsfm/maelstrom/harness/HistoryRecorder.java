@@ -81,6 +81,13 @@ final class HistoryRecorder implements AutoCloseable {
                 .collect(Collectors.toMap(HistoryEvent::function, event -> 1, Integer::sum, TreeMap::new));
     }
 
+    /** Returns how many operations have succeeded. */
+    synchronized long acknowledged() {
+        return events.stream()
+                .filter(event -> event.type() == HistoryEvent.Type.OK)
+                .count();
+    }
+
     /** When operations succeeded, by the machine's clock, which the node logs use too. */
     synchronized NavigableSet<Instant> okTimes() {
         return events.stream()

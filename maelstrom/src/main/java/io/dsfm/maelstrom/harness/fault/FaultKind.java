@@ -71,6 +71,14 @@ public enum FaultKind {
         return needsAgent;
     }
 
+    /** Whether it tests that acknowledged operations survive, so that it proves nothing before there are any. */
+    boolean canLoseData() {
+        return switch (this) {
+            case KILL, POWER, RESTART_ALL, POWER_ALL, DISK_ERROR, DISK_LOST, TORN_WRITE, BIT_FLIP -> true;
+            default -> false;
+        };
+    }
+
     /** The name on the command line. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

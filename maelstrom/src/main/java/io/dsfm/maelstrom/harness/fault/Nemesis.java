@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Alternates between injecting a fault and healing it, until stopped. Only one fault is active at a time, so a quorum
@@ -33,6 +34,8 @@ public final class Nemesis {
     /** The event after such a fault was healed. */
     public static final String QUORUM = "stop-no-quorum";
 
+    private static final long POLL_MILLIS = 20;
+
     private final NodeCluster cluster;
     private final Network network;
     private final FaultListener listener;
@@ -47,15 +50,18 @@ public final class Nemesis {
     private final SnapshotFaults snapshots;
     private final List<FaultKind> kinds;
     private final long intervalNanos;
+    private final LongSupplier acknowledged;
     private final Random random;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
+    private volatile boolean hasStruck;
 
     /**
      * Creates a nemesis.
      *
      * @param kinds the faults to choose from; network faults are skipped for a single node
      * @param interval the mean duration of a fault, and the mean pause between faults
+     * @param acknowledged counts the operations that have succeeded
      * @param minVoters how far membership changes may shrink the group
      */
     public Nemesis(
@@ -64,6 +70,7 @@ public final class Nemesis {
             List<String> nodes,
             List<FaultKind> kinds,
             Duration interval,
+            LongSupplier acknowledged,
             int minVoters,
             Random random,
             FaultListener listener) {
@@ -84,6 +91,7 @@ public final class Nemesis {
                 .filter(kind -> kind != FaultKind.MEMBERSHIP || members.arePossible())
                 .toList();
         this.intervalNanos = interval.toNanos();
+        this.acknowledged = acknowledged;
         this.random = random;
     }
 
@@ -93,16 +101,39 @@ public final class Nemesis {
         if (kinds.isEmpty()) {
             stopped.await();
         }
+        long acknowledgedBefore = 0;
         while (!awaitStop()) {
             FaultKind kind = order.draw();
             boolean hasShrunk = roster.voters().size() < targets.nodes().size();
             if (kind.group() == FaultKind.Group.DISKS && hasShrunk && roster.tolerance() == 0) {
                 continue; // the disk may hold the only copy
             }
+            if (kind.canLoseData() && !awaitAcknowledgedBeyond(acknowledgedBefore)) {
+                break;
+            }
             overlapWithSnapshot();
-            endure(kind, inject(kind));
+            Healer healer = inject(kind);
+            if (kind.canLoseData()) {
+                acknowledgedBefore = acknowledged.getAsLong();
+            }
+            endure(kind, healer);
         }
         members.restartOutsiders();
+    }
+
+    /** Waits until a fault has something new to destroy. Returns false if the nemesis was stopped first. */
+    private boolean awaitAcknowledgedBeyond(long operations) throws InterruptedException {
+        while (acknowledged.getAsLong() <= operations) {
+            if (stopped.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether it has faults to inject, but none has taken effect yet. Any thread may call it. */
+    public boolean hasYetToStrike() {
+        return !kinds.isEmpty() && !hasStruck;
     }
 
     /** Lets an injected fault last, and heals it. */
@@ -110,6 +141,7 @@ public final class Nemesis {
         // In a group that has shrunk, a network fault may affect only the links of removed nodes.
         if (kind.group() != FaultKind.Group.LINKS || roster.hasLink(network::impairs)) {
             counts.merge(kind, 1, Integer::sum);
+            hasStruck = true;
         }
         boolean hasQuorum = roster.hasQuorum(
                 (one, other) -> cluster.isRunning(one) && cluster.isRunning(other) && network.connects(one, other));
