@@ -12,6 +12,7 @@ import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
+import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -197,8 +198,10 @@ final class RestoringNodeTest {
         group.start();
         submit(INPUTS);
         String victim = group.othersThan(group.awaitLeader()).get(0);
-        group.compact(victim); // or it would replay its log
+        group.compact(victim);
+        Path retained = group.snapshotStore(victim).directory().retained();
         group.stop(victim);
+        FileTree.delete(retained); // or it would replay its log
         DsfmNode node = group.launch(victim, catalog(() -> {
             throw new IOException("injected");
         }));

@@ -257,7 +257,12 @@ public final class VariantJar implements StateMachineProvider {
     /** Returns the classes for the next machine; see {@link Leftovers#choose}. A service keeps its state only in its tables. */
     ClassCopy withoutLeftovers(
             ClassCopy held, Function<StateMachineProvider, StateMachine> factory, Consumer<String> warn) {
-        return Builds.isService(this) ? held : leftovers().choose(held, classes -> wrap(classes, factory), warn);
+        return isService() ? held : leftovers().choose(held, classes -> wrap(classes, factory), warn);
+    }
+
+    /** Like {@link Builds#isService}, which a host process cannot load, because that class needs a logging library. */
+    private boolean isService() {
+        return !callTimeLimit().isZero();
     }
 
     private Leftovers leftovers() {
@@ -266,7 +271,7 @@ public final class VariantJar implements StateMachineProvider {
 
     StateMachine createIn(ClassCopy classes, Function<StateMachineProvider, StateMachine> factory) {
         JarMachine machine = wrap(classes, factory);
-        if (!Builds.isService(this)) {
+        if (!isService()) {
             leftovers().onCreated(machine);
         }
         return machine;
