@@ -323,10 +323,11 @@ class GroupTest {
         assertThat(read(third, 0)).isEqualTo(315);
     }
 
-    /** The files of a node's log. */
+    /** The files of a node's log, without those that it retains behind an untried snapshot. */
     private Stream<String> segments(String id) {
         try (Stream<Path> files = Files.walk(directory.resolve(id))) {
             return files
+                    .filter(file -> file.resolveSibling("").endsWith("current"))
                     .map(file -> file.getFileName().toString())
                     .filter(name -> name.startsWith("log_"))
                     .toList()
