@@ -112,7 +112,9 @@ public final class Soak implements Callable<Integer> {
 
             load.stop();
             try {
-                new Audit(deployment, postgres, journal).check(expected.get());
+                Map<String, Map<Long, Long>> cents = expected.get();
+                steps.restartAllNodes();
+                new Audit(deployment, postgres, journal).check(cents);
             } catch (ExecutionException e) {
                 journal.fail("the load has ended: " + e.getCause());
             }

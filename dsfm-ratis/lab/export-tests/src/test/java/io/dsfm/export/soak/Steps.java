@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Disturbs a deployment in rounds of three steps: a deploy, a kill and a snapshot.
@@ -44,6 +45,27 @@ final class Steps {
             case 0 -> deploy(round);
             case 1 -> kill(round);
             default -> snapshot(round);
+        }
+    }
+
+    /** A restart may need more heap than serving did, and damage that a follower survives shows only when it leads. */
+    void restartAllNodes() throws InterruptedException {
+        List<Server> nodes = Deployment.NODES.stream().map(deployment::server).toList();
+        nodes.forEach(Server::kill);
+        try {
+            for (Server node : nodes) {
+                node.restart();
+            }
+            for (Server node : nodes) {
+                node.awaitReady();
+            }
+        } catch (IOException e) {
+            journal.fail("restart all nodes: " + e.getMessage());
+            return;
+        }
+        journal.note("done: restart all nodes");
+        for (String node : Deployment.NODES) {
+            transferTo(node);
         }
     }
 
