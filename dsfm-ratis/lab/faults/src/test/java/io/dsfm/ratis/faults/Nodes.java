@@ -69,6 +69,9 @@ public abstract class Nodes implements AutoCloseable {
     /** Called before a node is closed that has exited or was shut down. */
     protected void onStopping(String node) {}
 
+    /** Called with a node that has been launched, and may still be restoring its state. */
+    protected void onLaunched(String node, DsfmNode launched) {}
+
     /** Called with each attempt to copy a killed node's files. The last call has the copy that counts. */
     protected void onCopied(String node, Path original, Path copy) throws IOException {}
 
@@ -121,6 +124,7 @@ public abstract class Nodes implements AutoCloseable {
         try {
             DsfmNode started = DsfmNode.launch(config, launch.isJoining(), launch.catalog(), surroundings);
             running.put(node, started);
+            onLaunched(node, started);
             started.termination().whenComplete((done, failure) -> onExit(node, started, failure));
             synchronized (links()) {
                 if (killed.containsKey(node) && running.remove(node, started)) { // during its start
@@ -297,11 +301,14 @@ public abstract class Nodes implements AutoCloseable {
 
     @Override
     public void close() {
-        for (String node : running()) {
-            links().unplug(node);
-            DsfmNode one = running.remove(node);
-            if (one != null) {
-                inBackground(one::close);
+        running().forEach(links()::unplug);
+        // A node that exits by itself leaves the running ones before its shutdown is registered.
+        synchronized (stopped) {
+            for (String node : running()) {
+                DsfmNode one = running.remove(node);
+                if (one != null) {
+                    inBackground(one::close);
+                }
             }
         }
         known.forEach(this::endCalls);

@@ -43,26 +43,35 @@ final class Administration implements AutoCloseable {
     private final Plan plan;
     private final Hosts hosts;
     private final Coverage coverage;
+    private final Disturbances disturbances;
     private final Console console;
     private final Settlement settlement;
     private final Path jar;
     private final AtomicInteger skipped = new AtomicInteger();
     private volatile List<String> changing = List.of();
 
-    Administration(Plan plan, Hosts hosts, Application application, Results results, Coverage coverage)
+    Administration(
+            Plan plan,
+            Hosts hosts,
+            Application application,
+            Results results,
+            Disturbances disturbances,
+            Coverage coverage)
             throws IOException {
         this.plan = plan;
         this.hosts = hosts;
         this.coverage = coverage;
+        this.disturbances = disturbances;
         this.jar = application.writeJar(hosts.file("next.jar"));
         this.console = new Console(hosts.transport("console"));
         this.operator = new Operator(hosts, console);
         this.settlement = new Settlement(plan, operator, results, coverage);
     }
 
-    void begin(Step step, List<String> targets) {
+    /** The future completes when the step has ended, with or without an effect. */
+    CompletableFuture<?> begin(Step step, List<String> targets) {
         coverage.note(step + " at " + targets);
-        Threads.start(() -> {
+        Runnable task = () -> {
             try {
                 if (run(step, targets)) {
                     coverage.onEffect(step);
@@ -74,7 +83,8 @@ final class Administration implements AutoCloseable {
                     | AssertionError e) {
                 coverage.note(step + " has no effect: " + e);
             }
-        });
+        };
+        return CompletableFuture.runAsync(task, Threads::start);
     }
 
     private boolean run(Step step, List<String> targets) throws IOException {
@@ -83,7 +93,7 @@ final class Administration implements AutoCloseable {
         return switch (step.action()) {
             case SNAPSHOT -> snapshot(targets);
             case TRANSFER -> leader.isPresent() && transfer(leader.get(), new Random(step.dice()));
-            case MEMBER_CHANGE -> replace(step, targets.get(0));
+            case MEMBER_CHANGE -> disturbances.during(() -> replace(step, targets.get(0)));
             case DEPLOY -> deploy();
             case ROLLBACK ->
                 Threads.await(WATCH, this::isDeployed)
@@ -112,8 +122,19 @@ final class Administration implements AutoCloseable {
         List<String> others = hosts.supervised().stream()
                 .filter(node -> !node.equals(leader.getNode()))
                 .toList();
-        operator.transfer(leader, others.get(random.nextInt(others.size()))).join();
+        disturbances.during(() -> operator.transfer(leader, others.get(random.nextInt(others.size())))
+                .join());
         return true;
+    }
+
+    /** Asks the leader to hand over, and returns its refusal or the empty string. */
+    String transferTo(String node) {
+        return hosts.leader()
+                .map(leader -> Status.newBuilder().setNode(leader).build())
+                .map(leader -> disturbances.during(() -> operator.transfer(leader, node)
+                        .handle((done, failure) -> failure == null ? "" : failure.toString())
+                        .join()))
+                .orElse("there is no leader");
     }
 
     /** Unlike the other steps, it is repeated until it succeeds. */

@@ -73,6 +73,11 @@ record Bug(String owner, String method, Symptom symptom, boolean recurs) {
         return method.equals(EXECUTE);
     }
 
+    /** Whether it strikes only in an input, a timer or a query. */
+    boolean isInCall() {
+        return List.of(EXECUTE, "onTimer", "query").contains(method);
+    }
+
     /** Whether an instance stays healthy once it is rebuilt from a later state. */
     boolean endsWithRebuild() {
         return isInInput() && !recurs && (symptom == Symptom.WRONG || symptom == Symptom.THROWING);

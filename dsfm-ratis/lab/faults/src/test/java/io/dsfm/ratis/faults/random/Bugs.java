@@ -1,5 +1,6 @@
 package io.dsfm.ratis.faults.random;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ final class Bugs {
     private static final int MARK_INTERVAL = 50;
 
     final Backlog backlog = new Backlog();
+    final Pace pace = new Pace();
+    final Leak leak = new Leak();
 
     private final Coverage coverage;
     private final List<Step> armed = new CopyOnWriteArrayList<>();
@@ -32,8 +35,6 @@ final class Bugs {
     private final Map<String, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
 
     private volatile boolean marksInputs = true;
-    /** The only node with a fast machine; empty if all are fast. */
-    volatile String fastNode = "";
 
     Bugs(Coverage coverage) {
         this.coverage = coverage;
@@ -75,6 +76,7 @@ final class Bugs {
 
     void onStart(String node) {
         ends.put(node, new CompletableFuture<>());
+        leak.onStart(node);
     }
 
     void endCalls(String node) {
@@ -122,12 +124,19 @@ final class Bugs {
             return Layout.VARIANTS.indexOf(variant) + 1;
         }
 
-        void onExecuting(Call call) {
+        /** Returns how long the call must take. */
+        Duration onExecuting(Call call) {
             backlog.onExecuting(node + "/" + variant, call.number());
+            leak.onExecuting(node);
+            return pace.of(call, node);
+        }
+
+        Duration snapshotTime() {
+            return pace.snapshot;
         }
 
         boolean isOnSlowMachine() {
-            return !fastNode.isEmpty() && !fastNode.equals(node);
+            return pace.isSlow(node);
         }
     }
 }

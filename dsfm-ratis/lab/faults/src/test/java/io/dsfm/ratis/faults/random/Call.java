@@ -3,6 +3,7 @@ package io.dsfm.ratis.faults.random;
 import io.dsfm.ratis.faults.Journal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,18 @@ record Call(long number, int flags, int mark, int lie, int corruption) {
     /** Every instance takes {@link #LONG_CALL} for it. */
     static final int TAKES_LONG = 16;
 
+    /** It takes as long as {@link Pace} says. */
+    static final int COSTLY = 32;
+
+    /** The reply ends with {@link #PADDING_BYTES} zeros, and the answer starts with them. */
+    static final int LARGE_OUTPUT = 64;
+
     static final Duration LONG_CALL = Duration.ofMillis(100);
 
-    static final Duration TIMER_DELAY = Duration.ofMillis(80);
+    /** The timers of this many consecutive inputs are due one after the other. */
+    static final int TIMER_DELAYS = 48;
+
+    static final int PADDING_BYTES = 60_000;
     static final int BYTES = 32;
 
     /** Shows where a call starts within a service's envelope. */
@@ -43,6 +53,16 @@ record Call(long number, int flags, int mark, int lie, int corruption) {
         }
         ByteBuffer in = bytes.duplicate().position(at + Long.BYTES);
         return new Call(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getInt());
+    }
+
+    /** Returns the numbers of all calls in the bytes. */
+    static List<Long> numbersIn(ByteBuffer bytes) {
+        List<Long> numbers = new ArrayList<>();
+        ByteBuffer rest = bytes.duplicate();
+        for (int at = offsetIn(rest); at >= 0; at = offsetIn(rest.position(at + BYTES))) {
+            numbers.add(rest.getLong(at + Long.BYTES));
+        }
+        return numbers;
     }
 
     private static int offsetIn(ByteBuffer bytes) {
@@ -85,6 +105,10 @@ record Call(long number, int flags, int mark, int lie, int corruption) {
         return new Call(number, SETS_TIMER, 0, 0, 0).bytes(BYTES);
     }
 
+    Duration timerDelay() {
+        return Duration.ofMillis(40 + 2 * (number % TIMER_DELAYS));
+    }
+
     boolean has(int flag) {
         return (flags & flag) != 0;
     }
@@ -92,13 +116,19 @@ record Call(long number, int flags, int mark, int lie, int corruption) {
     /** A wrong reply has a negative version. */
     byte[] reply(int place, int stateCorruption) {
         int error = lie + (has(PROBE) ? stateCorruption : 0);
-        return new Journal.Reply(number, place, error == 0 ? 1 : -error).bytes();
+        byte[] reply = new Journal.Reply(number, place, error == 0 ? 1 : -error).bytes();
+        return Arrays.copyOf(reply, reply.length + paddingBytes());
+    }
+
+    int paddingBytes() {
+        return has(LARGE_OUTPUT) ? PADDING_BYTES : 0;
     }
 
     /** A wrong answer ends with a negative number. */
     byte[] answer(List<Long> numbers, int stateCorruption) {
         int error = lie + (has(PROBE) ? stateCorruption : 0);
-        ByteBuffer answer = ByteBuffer.allocate((numbers.size() + (error == 0 ? 0 : 1)) * Long.BYTES);
+        ByteBuffer answer = ByteBuffer.allocate(paddingBytes() + (numbers.size() + (error == 0 ? 0 : 1)) * Long.BYTES)
+                .position(paddingBytes());
         numbers.forEach(answer::putLong);
         return (error == 0 ? answer : answer.putLong(-error)).array();
     }

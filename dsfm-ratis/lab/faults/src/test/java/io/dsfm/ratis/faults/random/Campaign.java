@@ -159,6 +159,10 @@ final class Campaign {
     private void run(Plan plan) {
         try {
             Outcome outcome = Run.of(plan, scratch);
+            if (outcome.needsConfirmation()) {
+                print(PROGRESS, "seed " + plan.seed() + " runs again, to confirm: " + outcome.violations());
+                outcome = outcome.confirmedBy(Run.of(plan, scratch));
+            }
             if (outcome.isUndecided()) {
                 postponed.add(plan);
             } else {

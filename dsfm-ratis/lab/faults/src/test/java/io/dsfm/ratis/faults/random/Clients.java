@@ -1,5 +1,6 @@
 package io.dsfm.ratis.faults.random;
 
+import com.google.protobuf.ByteString;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
@@ -7,11 +8,14 @@ import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.faults.Console;
 import io.dsfm.ratis.faults.History;
 import io.dsfm.ratis.faults.Journal;
 import io.dsfm.ratis.faults.Nodes;
 import io.dsfm.ratis.faults.Threads;
 import io.dsfm.ratis.faults.random.Plan.Trait;
+import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.statemachine.Recipient;
@@ -25,6 +29,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 final class Clients implements AutoCloseable {
 
     static final String ENDPOINT = "clients";
+
+    /** The endpoint of a client that is away until its session has expired. */
+    private static final String ABSENT = "absent";
 
     private static final Duration TICK = Duration.ofMillis(28);
     private static final int IN_FLIGHT_MAX = 48;
@@ -61,6 +69,9 @@ final class Clients implements AutoCloseable {
     private final Application application;
     private final Bugs bugs;
     private final Results results;
+    private final Disturbances disturbances;
+    private final Console console;
+    private final Set<Long> closed = ConcurrentHashMap.newKeySet();
     private final Random random;
     private final List<GroupClient> opened = new CopyOnWriteArrayList<>();
     private final List<Keyed> keyed = new CopyOnWriteArrayList<>();
@@ -74,12 +85,14 @@ final class Clients implements AutoCloseable {
     private volatile @Nullable GroupClient old;
     private volatile boolean isStopped;
 
-    Clients(Plan plan, Hosts hosts, Application application, Bugs bugs, Results results) {
+    Clients(Plan plan, Hosts hosts, Application application, Bugs bugs, Results results, Disturbances disturbances) {
         this.plan = plan;
         this.hosts = hosts;
         this.application = application;
         this.bugs = bugs;
         this.results = results;
+        this.disturbances = disturbances;
+        this.console = new Console(hosts.transport("reader"));
         this.random = new Random(plan.seed());
     }
 
@@ -88,37 +101,61 @@ final class Clients implements AutoCloseable {
     }
 
     GroupClient newClient() {
-        return connect(lastId.incrementAndGet());
+        return connect(lastId.incrementAndGet(), ENDPOINT);
     }
 
-    private GroupClient connect(long id) {
+    /** Closes a client without waiting for its inputs in flight. */
+    void dismiss(GroupClient client) {
+        closed.add(client.clientId());
+        Threads.start(client::close);
+    }
+
+    private GroupClient connect(long id, String endpoint) {
         ClientOptions options = ClientOptions.builder(addressesOf(hosts.all()))
                 .clientId(id)
                 .deadline(Duration.ofMinutes(5))
                 .build();
-        GroupClient client = GroupClient.connect(options, hosts.transport(ENDPOINT));
+        GroupClient client = GroupClient.connect(options, hosts.transport(endpoint));
         opened.add(client);
         return client;
     }
 
     /** Starts the load and the subscribers. */
     void start() {
-        old = connect(OLD_CLIENT);
-        subscribeAtEachNode();
+        old = connect(OLD_CLIENT, ENDPOINT);
+        boolean areSlow = plan.has(Trait.SLOW_SUBSCRIBERS);
+        subscribeAtEachNode(areSlow);
         if (plan.has(Trait.PRIVATE_EVENTS)) {
             ResultFilter filter = ResultFilter.ALL.forRecipient(new Recipient("", OLD_CLIENT));
-            own = new Subscriber("the private subscriber", hosts, hosts.all(), filter, results, this::checkPrivate);
+            own = new Subscriber(
+                    "the private subscriber", hosts, hosts.all(), filter, areSlow, results, this::checkPrivate);
             subscribers.add(own);
         }
         load = CompletableFuture.runAsync(this::runLoad, Threads::start);
+        if (plan.has(Trait.EXPIRY)) {
+            Threads.start(this::outstaySession);
+        }
+    }
+
+    /** Whether its session has expired or not, both inputs must get an outcome, and a true one. */
+    private void outstaySession() {
+        GroupClient client = connect(lastId.incrementAndGet(), ABSENT);
+        Threads.await(Patience.BOUND, write(client, 0));
+        write(client, 0);
+        hosts.links().unplug(ABSENT);
+        Patience.pace(Settings.EXPIRY.multipliedBy(2));
+        hosts.links().plugIn(ABSENT);
+        if (!isStopped) {
+            write(client, 0);
+        }
     }
 
     /** Starts a subscriber for each node. It begins there, and has the addresses of all others. */
-    List<Subscriber> subscribeAtEachNode() {
+    List<Subscriber> subscribeAtEachNode(boolean areSlow) {
         List<String> nodes = new ArrayList<>(hosts.supervised());
         List<Subscriber> started = new ArrayList<>();
         while (started.size() < nodes.size()) {
-            started.add(Subscriber.ofAll("a subscriber that began at " + nodes.get(0), hosts, nodes, results));
+            started.add(Subscriber.ofAll("a subscriber that began at " + nodes.get(0), hosts, nodes, areSlow, results));
             Collections.rotate(nodes, -1);
         }
         subscribers.addAll(started);
@@ -154,18 +191,47 @@ final class Clients implements AutoCloseable {
             boolean isLight = tick > FULL_LOAD_TICKS;
             Patience.pace(TICK.multipliedBy(isLight ? LIGHT_LOAD_DIVISOR : 1));
             if (plan.has(Trait.NEW_SESSIONS) && tick % 40 == 0 && !isLight) {
-                Threads.start(changing::close); // with its inputs in flight
+                dismiss(changing);
                 changing = newClient();
             }
             if (plan.has(Trait.QUERIES) && tick % 8 == 0 && query.isDone()) {
-                query = read(old, tick, flag(Trait.PROBES, Call.PROBE));
+                query = readInBackground(tick);
+            }
+            if (plan.has(Trait.QUERIES) && tick % 16 == 4) {
+                readAtEachLeader(tick);
             }
             if (inFlight.get() < IN_FLIGHT_MAX) {
                 List.of(old, old, changing).forEach(client -> track(write(client, flag(Trait.PROBES, Call.PROBE))));
                 if (!keyed.isEmpty() && tick % 10 == 0) {
-                    track(retry(changing, keyed.get(random.nextInt(keyed.size()))));
+                    track(
+                            plan.has(Trait.EXPIRY)
+                                    ? reuse(changing, keyed.remove(random.nextInt(keyed.size())))
+                                    : retry(changing, keyed.get(random.nextInt(keyed.size()))));
                 }
             }
+        }
+    }
+
+    private CompletableFuture<?> readInBackground(long number) {
+        long sentMillis = Patience.paceMillis();
+        int flags = flag(Trait.PROBES, Call.PROBE) | flag(Trait.LARGE_OUTPUTS, Call.LARGE_OUTPUT);
+        return read(old, number, flags).whenComplete((journal, failure) -> {
+            if (failure != null && !isStopped && !plan.has(Trait.EXPIRY)) {
+                disturbances.onQueryFailed(sentMillis, failure);
+            }
+        });
+    }
+
+    /** A client leaves a leader that is cut off, so only these queries show what that leader would answer. */
+    private void readAtEachLeader(long number) {
+        Query.Builder query = Query.newBuilder().setQuery(ByteString.copyFrom(application.query(number, 0)));
+        for (String node : hosts.leaders()) {
+            Query.Builder own = query.clone();
+            read(
+                    "a reader at " + node,
+                    0,
+                    () -> console.ask(node, id -> ClientFrame.newBuilder().setQuery(own.setCorrelationId(id)))
+                            .thenApply(frame -> frame.getAnswer().getAnswer().toByteArray()));
         }
     }
 
@@ -186,13 +252,25 @@ final class Clients implements AutoCloseable {
 
     /** Submits a new input. The future completes with its final result, also if the call has failed. */
     CompletableFuture<Result> write(GroupClient client, int givenFlags) {
-        int flags =
-                givenFlags | flag(Trait.TIMERS, Call.SETS_TIMER) | flag(Trait.PRIVATE_EVENTS, Call.HAS_PRIVATE_EVENT);
+        return write(client, givenFlags, null).whenComplete((result, failure) -> {
+            if (failure != null && !closed.contains(client.clientId())) {
+                disturbances.onInputFailed(failure instanceof CompletionException ? failure.getCause() : failure);
+            }
+        });
+    }
+
+    /** With options, the caller expects that the input may fail. */
+    CompletableFuture<Result> write(GroupClient client, int givenFlags, @Nullable SubmitOptions options) {
+        int flags = givenFlags
+                | flag(Trait.TIMERS, Call.SETS_TIMER)
+                | flag(Trait.PRIVATE_EVENTS, Call.HAS_PRIVATE_EVENT)
+                | (givenFlags == 0 && random.nextInt(4) == 0 ? flag(Trait.LARGE_OUTPUTS, Call.LARGE_OUTPUT) : 0);
         AtomicReference<CompletableFuture<Result>> submitted = new AtomicReference<>();
         history.write(numbered -> {
             long number = ByteBuffer.wrap(numbered).getLong();
             Call call = new Call(number, flags, bugs.markOf(number), 0, 0);
-            submitted.set(submit(client, call).thenApply(result -> onResult(client, call, result)));
+            submitted.set((options == null ? submit(client, call) : client.submit(application.input(call), options))
+                    .thenApply(result -> onResult(client, call, result)));
             // The history checks only the order. To it, a failed call has an unknown outcome.
             return submitted
                     .get()
@@ -229,7 +307,8 @@ final class Clients implements AutoCloseable {
             return result;
         }
         if (call.has(Call.SETS_TIMER)) {
-            results.events.onTimerSet(call.number(), result.sequence());
+            long deadlineNanos = result.timestampNanos() + call.timerDelay().toNanos();
+            results.events.onTimerSet(call.number(), result.sequence(), deadlineNanos);
         }
         if (client.clientId() == OLD_CLIENT && call.has(Call.HAS_PRIVATE_EVENT)) {
             results.events.onPrivateEvent(result.sequence());
@@ -251,7 +330,22 @@ final class Clients implements AutoCloseable {
         });
     }
 
+    /** Submits another input under an earlier key. It must be refused until the key has expired. */
+    private CompletableFuture<?> reuse(GroupClient client, Keyed call) {
+        return write(client, 0, call.options).thenAccept(again -> {
+            long ageNanos = again.timestampNanos() - call.first.timestampNanos();
+            if (ageNanos < Settings.EXPIRY.toNanos()) {
+                changedRetry =
+                        "a key has expired early: first=" + call.first.sequence() + ", again=" + again.sequence();
+            }
+        });
+    }
+
+    /** A retry under an expired key would be executed again. */
     CompletableFuture<?> retryAll(GroupClient client) {
+        if (plan.has(Trait.EXPIRY)) {
+            return CompletableFuture.completedFuture(null);
+        }
         return CompletableFuture.allOf(
                 keyed.stream().map(call -> retry(client, call)).toArray(CompletableFuture<?>[]::new));
     }
@@ -261,14 +355,30 @@ final class Clients implements AutoCloseable {
     }
 
     /** Reads the journal. At {@code local}, the answer is provisional, and so is not checked. */
-    CompletableFuture<List<Long>> read(GroupClient client, long number, int probe) {
-        Supplier<CompletableFuture<byte[]>> query =
-                () -> client.query(application.query(number, probe), Duration.ofSeconds(3))
-                        .thenApply(application::decode);
+    CompletableFuture<List<Long>> read(GroupClient client, long number, int flags) {
+        return read("a client", flags, () -> client.query(application.query(number, flags), Duration.ofSeconds(3)));
+    }
+
+    private CompletableFuture<List<Long>> read(String reader, int flags, Supplier<CompletableFuture<byte[]>> ask) {
+        int paddingBytes = new Call(0, flags, 0, 0, 0).paddingBytes();
+        Supplier<CompletableFuture<byte[]>> query = () ->
+                ask.get().thenApply(application::decode).thenApply(answer -> withoutPadding(answer, paddingBytes));
         if (plan.release() == NodeConfig.Release.LOCAL) {
             return query.get().thenApply(Journal::numbersOf);
         }
-        return history.read("a client", () -> query.get().thenApply(this::withoutError));
+        return history.read(reader, () -> query.get().thenApply(this::withoutError))
+                .thenApply(journal -> {
+                    results.onAnswer(journal, "the answer to " + reader);
+                    return journal;
+                });
+    }
+
+    /** A wrong answer may lack it. */
+    private static byte[] withoutPadding(byte[] answer, int paddingBytes) {
+        boolean isPadded = paddingBytes > 0
+                && answer.length >= paddingBytes
+                && ByteBuffer.wrap(answer).getLong() == 0;
+        return isPadded ? Arrays.copyOfRange(answer, paddingBytes, answer.length) : answer;
     }
 
     private byte[] withoutError(byte[] answer) {
@@ -297,6 +407,7 @@ final class Clients implements AutoCloseable {
     public void close() {
         subscribers.forEach(Subscriber::close);
         stopLoad();
-        opened.forEach(client -> Threads.start(client::close)); // each would wait for a group that may be stuck
+        opened.forEach(this::dismiss);
+        console.close();
     }
 }

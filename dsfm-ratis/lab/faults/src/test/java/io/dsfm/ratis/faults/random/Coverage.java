@@ -8,8 +8,11 @@ import ch.qos.logback.core.AppenderBase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
@@ -24,22 +27,35 @@ final class Coverage {
     static final String NODE_REBUILT = "rebuilt a node";
     static final String DISPUTE_SETTLED = "settled a dispute";
 
+    static final String QUARANTINED = "quarantined an instance";
+    static final String INSTANCE_REBUILT = "rebuilt an instance";
+    static final String SNAPSHOT_DAMAGED = "set a damaged snapshot aside";
+    static final String FELL_BACK = "fell back to an earlier state";
+    static final String STOPPED_COMPACTING = "stopped compacting";
+    static final String TORN_WRITE = "truncated a torn write";
+    static final String REJOINING = "began to rejoin without data";
+    static final String STOPPED_STORING = "stopped storing results";
+
+    /** A recovery path that a node has logged, and whether the machine was {@linkplain Patience#isQuiet quiet}. */
+    record Event(String node, String path, String message, boolean wasQuiet) {}
+
     /** The recovery paths, by the start of the message that a node logs for each. */
     static final Map<String, String> LOGGED_PATHS = Map.ofEntries(
-            Map.entry("QUARANTINED", "quarantined an instance"),
-            Map.entry("REBUILT", "rebuilt an instance"),
+            Map.entry("QUARANTINED", QUARANTINED),
+            Map.entry("REBUILT", INSTANCE_REBUILT),
             Map.entry("rebuilt this node", NODE_REBUILT),
             Map.entry("HALTED", "halted"),
             Map.entry("a node installed a snapshot", SNAPSHOT_INSTALLED),
             Map.entry("an instance rolled back", "rolled back a truncated tail"),
             Map.entry("abandoning a", "abandoned a call"),
             Map.entry("restored the state", "restored a snapshot"),
-            Map.entry("a snapshot is damaged", "set a damaged snapshot aside"),
-            Map.entry("falling back to an earlier state", "fell back to an earlier state"),
+            Map.entry("a snapshot is damaged", SNAPSHOT_DAMAGED),
+            Map.entry("falling back to an earlier state", FELL_BACK),
             Map.entry("no recent snapshot restores", "read the retained log"),
-            Map.entry("snapshots do not restore", "stopped compacting"),
-            Map.entry("truncating a torn write", "truncated a torn write"),
+            Map.entry("snapshots do not restore", STOPPED_COMPACTING),
+            Map.entry("truncating a torn write", TORN_WRITE),
             Map.entry("rejected a candidate because this node is recovering", "restricted a vote after a crash"),
+            Map.entry("this node's data is missing or incomplete, rejoining", REJOINING),
             Map.entry("this node has recovered its data", "rejoined without data"),
             Map.entry("restored all instances, replaying", "replayed the log after a decision"),
             Map.entry("this node's output lacks agreement", "gave up leadership for lack of agreement"),
@@ -47,12 +63,16 @@ final class Coverage {
             Map.entry("fetched the jar", "fetched a missed deploy"),
             Map.entry("removing revoked results", "removed revoked results"),
             Map.entry("refilled missing results", "refilled missing results"),
-            Map.entry("disk error, keeping new results in memory", "stopped storing results"));
+            Map.entry("disk error, keeping new results in memory", STOPPED_STORING));
 
     private static final int LINES_MAX = 5_000;
     /** Several runs share the JVM. A node's threads inherit their run from the thread that has started it. */
     private static final InheritableThreadLocal<Coverage> CURRENT = new InheritableThreadLocal<>();
 
+    /** The same for the node. */
+    private static final InheritableThreadLocal<String> NODE = new InheritableThreadLocal<>();
+
+    private final Queue<Event> events = new ConcurrentLinkedQueue<>();
     private final long startNanos = System.nanoTime();
     private final Set<Step> effective = ConcurrentHashMap.newKeySet();
     private final Map<String, Integer> paths = new ConcurrentHashMap<>();
@@ -83,17 +103,24 @@ final class Coverage {
         return CURRENT.get();
     }
 
+    /** Attributes the log of this thread, and of those that it starts, to a node. */
+    static void beginNode(String node) {
+        NODE.set(node);
+    }
+
     private void onLogged(ILoggingEvent event) {
+        String node = Objects.requireNonNullElse(NODE.get(), "");
         String message = event.getFormattedMessage();
         LOGGED_PATHS.forEach((start, path) -> {
             if (message.startsWith(start)) {
                 onPath(path);
+                events.add(new Event(node, path, message, Patience.isQuiet()));
             }
         });
         String thrown = event.getThrowableProxy() == null
                 ? ""
                 : "\n" + ThrowableProxyUtil.asString(event.getThrowableProxy()).strip();
-        add(event.getLevel() + " [" + event.getThreadName() + "] " + message + thrown);
+        add(event.getLevel() + " " + node + " [" + event.getThreadName() + "] " + message + thrown);
     }
 
     void onEffect(Step step) {
@@ -110,6 +137,10 @@ final class Coverage {
 
     int count(String path) {
         return paths.getOrDefault(path, 0);
+    }
+
+    List<Event> events() {
+        return List.copyOf(events);
     }
 
     Map<String, Integer> paths() {

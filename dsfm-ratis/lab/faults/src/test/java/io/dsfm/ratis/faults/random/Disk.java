@@ -1,5 +1,6 @@
 package io.dsfm.ratis.faults.random;
 
+import io.dsfm.ratis.faults.Threads;
 import io.dsfm.ratis.faults.random.Step.Action;
 import io.dsfm.ratis.harness.agent.SimulatedDisk;
 import io.dsfm.ratis.harness.agent.SyncJournal;
@@ -7,6 +8,7 @@ import io.dsfm.ratis.harness.fault.NodeDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +17,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +31,18 @@ final class Disk implements SimulatedDisk {
 
     private static final int BITS_MAX = 6;
 
+    /** One of this many fsyncs is a spike. */
+    private static final int SPIKE_INTERVAL = 60;
+
     private record Synced(long position, long size) {}
+
+    final DurableCalls durable = new DurableCalls();
+
+    /** The conditions in force: what each fsync takes, what a spike adds, and the free space. */
+    volatile Duration fsync = Duration.ZERO;
+
+    volatile Duration spike = Duration.ZERO;
+    volatile long freeBytesMax = Long.MAX_VALUE;
 
     private final Path directory;
     private final NodeDisk files;
@@ -42,6 +57,9 @@ final class Disk implements SimulatedDisk {
     private boolean isLost;
     private boolean isTearing;
     private volatile boolean hasErred;
+    private volatile boolean isDamaged;
+    private final AtomicInteger fsyncs = new AtomicInteger();
+    private final AtomicReference<@Nullable Step> failingRead = new AtomicReference<>();
 
     /** Decides what a power cut has left of the unsynced data; null if there was none. */
     private @Nullable Random powerCut;
@@ -71,11 +89,41 @@ final class Disk implements SimulatedDisk {
     }
 
     @Override
-    public synchronized void beforeForce() throws IOException {
-        awaitResponse();
-        if (strikes(Action.FAILED_FSYNC)) {
+    public void beforeForce() throws IOException {
+        Duration delay = fsyncs.incrementAndGet() % SPIKE_INTERVAL == 0 ? fsync.plus(spike) : fsync;
+        if (!delay.isZero()) {
+            Threads.pause(delay);
+        }
+        synchronized (this) {
+            awaitResponse();
+            if (strikes(Action.FAILED_FSYNC)) {
+                throw error("Input/output error");
+            }
+        }
+    }
+
+    @Override
+    public void afterForce(Path file, long position) {
+        durable.onDurable(file, position);
+    }
+
+    void failNextRead(Step step) {
+        failingRead.set(step);
+    }
+
+    @Override
+    public void beforeRead() throws IOException {
+        Step step = failingRead.getAndSet(null);
+        if (step != null) {
+            coverage.onEffect(step);
+            coverage.note("a read fails in " + directory.getFileName());
             throw error("Input/output error");
         }
+    }
+
+    @Override
+    public long usableBytes(long realBytes) {
+        return Math.min(realBytes, freeBytesMax);
     }
 
     /** Like a real disk, it ignores interrupts. A node that stops gets an error instead, since its threads must end. */
@@ -109,6 +157,11 @@ final class Disk implements SimulatedDisk {
         return hasErred;
     }
 
+    /** Whether it has ever destroyed data that was fsynced. */
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
     private Optional<Step> find(Action action) {
         return faults.stream().filter(step -> step.action() == action).findAny();
     }
@@ -138,6 +191,7 @@ final class Disk implements SimulatedDisk {
     /** The next start finds no files. */
     synchronized void onLost() {
         isLost = true;
+        isDamaged = true;
     }
 
     synchronized void onCopied(Path copy) throws IOException {
@@ -161,6 +215,7 @@ final class Disk implements SimulatedDisk {
         } else if (powerCut != null) {
             loseUnsynced(powerCut);
         }
+        durable.onStart();
         ofCopy = null;
         powerCut = null;
         isLost = false;
@@ -174,12 +229,17 @@ final class Disk implements SimulatedDisk {
         unmount(); // the faults in force are not meant for these writes
         String lost = isTearing ? files.tear(random) : files.dropUnsynced();
         SyncJournal.mount(directory, this);
+        durable.onStart();
+        for (Path file : filesIn(directory)) {
+            durable.onDurable(file, Files.size(file)); // what has survived is on the disk
+        }
         coverage.note("power cut: dropped " + lost + " in " + directory.getFileName());
     }
 
     /** Flips one bit in a random kind of file, or a few at random places of the disk, which mostly hits the log. */
     List<String> flipBits(Random random) throws IOException {
         hasErred = true;
+        isDamaged = true;
         if (random.nextInt(3) == 0) {
             return List.of(files.flipBit(random));
         }

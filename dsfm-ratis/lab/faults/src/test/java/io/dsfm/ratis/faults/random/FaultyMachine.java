@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FaultyMachine {
 
-    private static final Duration STALLED_CALL = Hosts.STALL.multipliedBy(5).dividedBy(2);
+    private static final Duration STALLED_CALL = Settings.STALL.multipliedBy(5).dividedBy(2);
     private static final Duration SLOW_CALL = Duration.ofMillis(7);
-    private static final Duration SLOW_MACHINE = Duration.ofMillis(5);
     private static final Duration SLOW_LOADING = Duration.ofMillis(700);
 
     private final Plan plan;
@@ -78,6 +76,9 @@ final class FaultyMachine {
         if (name.equals("restoreSnapshot")) {
             delayLoading();
         }
+        if (name.equals("restoreSnapshot") || name.equals("writeSnapshot")) {
+            work(bugs.snapshotTime());
+        }
         boolean isNodesOwnQuery = name.equals("query") && Call.in((ByteBuffer) arguments[arguments.length - 1]) == null;
         List<Bug> striking = isNodesOwnQuery ? List.of() : bugs.strike(name, 0);
         striking.forEach(this::obstruct);
@@ -86,6 +87,12 @@ final class FaultyMachine {
         }
         Object result = method.getDeclaringClass().isInstance(target) ? method.invoke(target, arguments) : null;
         return name.equals("freeze") ? wrap(List.of(Freezable.View.class), result) : result;
+    }
+
+    private void work(Duration time) {
+        if (!time.isZero()) {
+            Threads.await(time, bugs.end);
+        }
     }
 
     private void delayLoading() {
@@ -104,17 +111,11 @@ final class FaultyMachine {
     }
 
     private ByteBuffer alter(ByteBuffer input) {
-        if (bugs.isOnSlowMachine()) {
-            LockSupport.parkNanos(SLOW_MACHINE.toNanos());
-        }
         Call call = Call.in(input);
         if (call == null) {
             return input;
         }
-        bugs.onExecuting(call);
-        if (call.has(Call.TAKES_LONG)) {
-            Threads.pause(Call.LONG_CALL);
-        }
+        work(bugs.onExecuting(call));
         ByteBuffer altered = input;
         for (Bug bug : bugs.strike(Bug.EXECUTE, call.mark())) {
             switch (bug.symptom()) {

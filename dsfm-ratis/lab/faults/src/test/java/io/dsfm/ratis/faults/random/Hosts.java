@@ -1,11 +1,8 @@
 package io.dsfm.ratis.faults.random;
 
-import io.dsfm.ratis.config.InstanceProfile;
-import io.dsfm.ratis.config.Network;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.faults.Nodes;
 import io.dsfm.ratis.faults.Threads;
-import io.dsfm.ratis.faults.random.Plan.Trait;
 import io.dsfm.ratis.faults.random.Step.Action;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.StateMachineCatalog;
@@ -33,14 +30,11 @@ import java.util.stream.Stream;
  */
 final class Hosts extends Nodes {
 
-    static final Duration STALL = Duration.ofSeconds(1);
-
     private static final Duration POLL = Duration.ofMillis(100);
     /** Grows by this much with each exit, so that a node that cannot start costs little. */
     private static final Duration RESTART_DELAY = Duration.ofMillis(250);
 
     private static final int RESTART_DELAYS_MAX = 10;
-    private static final int DIGEST_INTERVAL = 100;
 
     private final Plan plan;
     private final Bugs bugs;
@@ -84,9 +78,14 @@ final class Hosts extends Nodes {
     }
 
     Optional<String> leader() {
+        return leaders().stream().findAny();
+    }
+
+    /** One of them may have a successor, and not know it yet. */
+    List<String> leaders() {
         return running().stream()
                 .filter(id -> node(id).filter(DsfmNode::isLeaderReady).isPresent())
-                .findAny();
+                .toList();
     }
 
     boolean isReady(String id) {
@@ -100,11 +99,14 @@ final class Hosts extends Nodes {
                 .toList();
     }
 
+    /** Whether a node has ever stopped uncleanly. */
+    boolean hasCrashed(String node) {
+        return crashed.contains(node) || !exitsOf(node).isEmpty();
+    }
+
     /** How many nodes have ever stopped uncleanly. */
     long crashedNodes() {
-        return all().stream()
-                .filter(node -> crashed.contains(node) || !exitsOf(node).isEmpty())
-                .count();
+        return all().stream().filter(this::hasCrashed).count();
     }
 
     void supervise(String node) {
@@ -113,6 +115,7 @@ final class Hosts extends Nodes {
     }
 
     private void keepRunning(String node) {
+        Coverage.beginNode(node);
         int exits = 0;
         while (supervised.contains(node)) {
             int now = exitsOf(node).size();
@@ -194,54 +197,14 @@ final class Hosts extends Nodes {
             throw new UncheckedIOException(e);
         }
         bugs.onStart(node);
-        return new Launch(config(node), catalog, node.equals(plan.newcomer()), false);
-    }
-
-    private NodeConfig config(String node) {
-        List<String> variants = plan.layout().variantsOn(node);
         List<String> members = node.equals(plan.newcomer()) ? all() : plan.founders();
-        NodeConfig.Dispute dispute =
-                plan.has(Trait.TRUST_EARLIEST) ? NodeConfig.Dispute.TRUST_EARLIEST : NodeConfig.Dispute.HALT;
-        NodeConfig.Timeouts usual = NodeConfig.Timeouts.DEFAULT;
-        int inputBytes = plan.has(Trait.LARGE_INPUTS) ? 64 << 10 : 1 << 10;
-        int entryBytes = plan.has(Trait.LARGE_INPUTS) ? 512 << 10 : 16 << 10;
-        int segmentBytes = plan.has(Trait.SMALL_SEGMENTS) ? 4 * entryBytes : 2 << 20;
-        boolean isFrequent = plan.has(Trait.FREQUENT_SNAPSHOTS);
-        return new NodeConfig(
-                        "seed-" + plan.seed(),
-                        node,
-                        file(node),
-                        members.stream().map(Nodes::member).toList(),
-                        "journal",
-                        variants,
-                        plan.release(),
-                        new NodeConfig.Arbitration(plan.policy(), dispute, STALL, DIGEST_INTERVAL),
-                        new NodeConfig.Timeouts(
-                                usual.electionMin(),
-                                usual.electionMax(),
-                                usual.handshake(),
-                                usual.idle(),
-                                Duration.ofSeconds(1),
-                                usual.replicationPause(),
-                                usual.flushPause()),
-                        new NodeConfig.Limits(inputBytes, 256 << 10, entryBytes, 64, 4, 1_024, 1_024, 100, 4 << 20),
-                        new NodeConfig.Snapshots(isFrequent ? 60 : 200_000, 256L << 20, 2, segmentBytes),
-                        NodeConfig.SessionLimits.DEFAULT)
-                .with(new NodeConfig.Stream(
-                        64,
-                        1 << 20,
-                        plan.has(Trait.SHORT_RETENTION) ? 300 : 1_000_000,
-                        1L << 30,
-                        Duration.ofSeconds(10)))
-                .with(Network.DEFAULT.withDeploy(plan.has(Action.DEPLOY)))
-                .withInstances(variants.stream()
-                        .map(variant -> instance(node, variant))
-                        .toList());
+        NodeConfig config = new Settings(plan).of(node, file(node), members);
+        return new Launch(config, catalog, node.equals(plan.newcomer()), false);
     }
 
-    private static InstanceProfile instance(String node, String variant) {
-        InstanceProfile plain = InstanceProfile.of(variant);
-        return new InstanceProfile(variant, plain.name(), Map.of(Application.NODE, node), null, null, plain.role());
+    @Override
+    protected void onLaunched(String node, DsfmNode launched) {
+        launched.watchHeap(() -> bugs.leak.usageOf(node));
     }
 
     @Override

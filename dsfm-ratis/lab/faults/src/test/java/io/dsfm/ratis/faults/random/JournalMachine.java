@@ -65,7 +65,8 @@ final class JournalMachine implements StateMachine, Revertible, Freezable {
         numbers.add(call.number());
         corruption = Math.max(corruption, call.corruption());
         if (call.has(Call.SETS_TIMER)) {
-            outputs.scheduleTimer(call.number(), context.timestampNanos() + Call.TIMER_DELAY.toNanos());
+            outputs.scheduleTimer(
+                    call.number(), context.timestampNanos() + call.timerDelay().toNanos());
         }
         if (call.has(Call.HAS_PRIVATE_EVENT)) {
             outputs.event(Audience.of(new Recipient("", context.clientId())), 1, call.event());

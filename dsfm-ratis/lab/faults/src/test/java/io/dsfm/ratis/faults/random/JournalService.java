@@ -77,7 +77,7 @@ public class JournalService {
             corruption.put(0L, Int64Value.of(call.corruption()));
         }
         if (call.has(Call.SETS_TIMER)) {
-            context.schedule(Call.TIMER_DELAY, Int64Value.of(call.number()));
+            context.schedule(call.timerDelay(), Int64Value.of(call.number()));
         }
         if (call.has(Call.HAS_PRIVATE_EVENT)) {
             context.emit(Audience.of(new Recipient("", context.clientId())), message(call.event()));

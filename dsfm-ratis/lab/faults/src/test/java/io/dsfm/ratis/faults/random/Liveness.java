@@ -8,6 +8,7 @@ import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.faults.Threads;
 import io.dsfm.ratis.faults.random.Plan.Trait;
 import io.dsfm.ratis.faults.random.Promise.Remedy;
+import io.dsfm.ratis.faults.random.Step.Action;
 import io.dsfm.ratis.faults.random.Violation.Check;
 import io.dsfm.ratis.proto.Status;
 import java.time.Duration;
@@ -39,6 +40,15 @@ final class Liveness {
 
     private static final Duration RETRY = Duration.ofMillis(300);
 
+    /** An election or a restart takes about this many fsyncs, or writes and restores of snapshots. */
+    private static final int FSYNCS_MAX = 30;
+
+    private static final int SNAPSHOTS_MAX = 4;
+
+    /** What the plan's conditions add to each wait. */
+    private final Duration allowance;
+
+    private final Duration bound;
     private final Plan plan;
     private final Hosts hosts;
     private final Nemesis nemesis;
@@ -61,6 +71,9 @@ final class Liveness {
             Coverage coverage,
             Backlog backlog,
             Consumer<Violation> report) {
+        this.allowance = Duration.ofMillis((long) FSYNCS_MAX * plan.amountOf(Action.SLOW_FSYNC)
+                + (long) SNAPSHOTS_MAX * plan.amountOf(Action.SLOW_SNAPSHOTS));
+        this.bound = Patience.BOUND.plus(allowance);
         this.plan = plan;
         this.hosts = hosts;
         this.nemesis = nemesis;
@@ -83,7 +96,7 @@ final class Liveness {
                     .limit(Math.min(left, WINDOW))
                     .toList();
             CompletableFuture<Result> last = window.get(window.size() - 1);
-            boolean isDone = Patience.await(Patience.BOUND, progress, last::isDone);
+            boolean isDone = Patience.await(bound, progress, last::isDone);
             if (isDone && !last.isCompletedExceptionally() && clients.hasSucceeded(last.join())) {
                 served = last.join().sequence();
                 left -= window.size();
@@ -94,7 +107,7 @@ final class Liveness {
                 executed = progress.getAsLong();
                 sinceMillis = Patience.nowMillis();
             }
-            if (!isDone || Patience.nowMillis() - sinceMillis > Patience.BOUND.toMillis()) {
+            if (!isDone || Patience.nowMillis() - sinceMillis > bound.toMillis()) {
                 report.accept(
                         new Violation(check, "a new client gets no result; last refusal: " + lastRefusal + describe()));
                 checkNotReady();
@@ -103,18 +116,24 @@ final class Liveness {
             lastRefusal = last.handle(
                             (result, failure) -> failure == null ? "the call has failed" : failure.getMessage())
                     .join();
-            Threads.start(client::close);
+            clients.dismiss(client);
             Threads.pause(RETRY);
             client = clients.newClient();
         }
+        clients.dismiss(client);
         return true;
+    }
+
+    LongSupplier watchBacklog() {
+        return backlog.watch();
     }
 
     /** The group may wait, but must then say so. */
     void checkServesOrIsNotReady() {
         long replies = clients.replies();
         clients.write(clients.newClient(), 0);
-        boolean isTrue = Patience.await(READY_BOUND, backlog.watch(), () -> clients.replies() > replies || !isReady());
+        boolean isTrue = Patience.await(
+                READY_BOUND.plus(allowance), backlog.watch(), () -> clients.replies() > replies || !isReady());
         if (!isTrue) {
             checkNotReady();
         }
@@ -123,7 +142,7 @@ final class Liveness {
     /** A leader that has just been elected may be ready for a moment. */
     private void checkNotReady() {
         long replies = clients.replies();
-        if (!Patience.await(Hosts.STALL, () -> clients.replies() > replies || !isReady())) {
+        if (!Patience.await(Settings.STALL, () -> clients.replies() > replies || !isReady())) {
             report.accept(new Violation(Check.FALSE_READY, "the group is ready, but serves nothing" + describe()));
         }
     }
@@ -135,7 +154,8 @@ final class Liveness {
 
     /** Requires the last served result for the old subscribers, and for new ones. */
     boolean servesSubscribers(boolean isHistoryIntact) {
-        List<Subscriber> added = clients.subscribeAtEachNode();
+        clients.subscribers.forEach(Subscriber::hurry);
+        List<Subscriber> added = clients.subscribeAtEachNode(false);
         boolean areServed = areSubscribersServed(isHistoryIntact);
         if (areServed) {
             checkRetention(added);
@@ -149,7 +169,7 @@ final class Liveness {
             long goal = clients.goalOf(subscriber, served, isHistoryIntact);
             LongSupplier executed = backlog.watch();
             if (!Patience.await(
-                    SUBSCRIBER_BOUND,
+                    SUBSCRIBER_BOUND.plus(allowance),
                     () -> subscriber.last() + executed.getAsLong(),
                     () -> subscriber.last() >= goal)) {
                 Violation violation = new Violation(
@@ -170,7 +190,9 @@ final class Liveness {
                 && restarts < healthy().size()
                 && plan.bugs().stream().noneMatch(Bug::isHarmful);
         List<Long> oldest = readers.stream().map(Subscriber::first).toList();
-        if (mustRetainAll && !oldest.contains(1L) && !Patience.await(SUBSCRIBER_BOUND, this::findsFirstResult)) {
+        if (mustRetainAll
+                && !oldest.contains(1L)
+                && !Patience.await(SUBSCRIBER_BOUND.plus(allowance), this::findsFirstResult)) {
             report.accept(
                     new Violation(Check.RETENTION, "no node retains the first result: oldest=" + oldest + describe()));
         }
@@ -182,7 +204,7 @@ final class Liveness {
         StreamOptions options =
                 StreamOptions.builder(Clients.addressesOf(healthy())).from(1).build();
         try (ResultStream stream = ResultStream.open(options, hosts.transport(Clients.ENDPOINT))) {
-            return stream.take(Hosts.STALL) != null;
+            return stream.take(Settings.STALL) != null;
         } catch (StreamEndedException e) {
             return false;
         } catch (InterruptedException e) {
@@ -202,7 +224,7 @@ final class Liveness {
     }
 
     /** The members that have no fault, and a variant that is correct or must be rebuilt. */
-    private List<String> healthy() {
+    List<String> healthy() {
         return hosts.supervised().stream()
                 .filter(node -> !nemesis.afflicted().contains(node)
                         && !administration.changing().contains(node))
@@ -215,8 +237,8 @@ final class Liveness {
         for (String node : healthy()) {
             AtomicLong released = new AtomicLong();
             LongSupplier executed = backlog.watch();
-            boolean isCaughtUp = Patience.await(
-                    Patience.BOUND, () -> Math.min(released.get(), served) + executed.getAsLong(), () -> {
+            boolean isCaughtUp =
+                    Patience.await(bound, () -> Math.min(released.get(), served) + executed.getAsLong(), () -> {
                         Status status =
                                 administration.status(node, !mustRebuild()).join();
                         released.set(status == null ? 0 : status.getReleasedSequence());
@@ -243,18 +265,31 @@ final class Liveness {
 
     /** Requires an outcome for every input in flight, and the end of a member change that no damaged node holds up. */
     boolean finishesPendingWork() {
-        if (!Patience.await(Patience.BOUND, clients::replies, clients.history::areWritesDone)) {
+        if (!Patience.await(bound, clients::replies, clients.history::areWritesDone)) {
             report.accept(new Violation(Check.COLD_RESTART, "an earlier session gets no result" + describe()));
             return false;
         }
+        return endsMemberChange(Check.COLD_RESTART);
+    }
+
+    boolean finishes(Step change, CompletableFuture<?> ended) {
+        boolean isDone = Patience.await(
+                bound,
+                backlog.watch(),
+                () -> ended.isDone() && administration.changing().isEmpty());
+        if (!isDone) {
+            report.accept(new Violation(Check.PROGRESS, "the member change does not end: " + change + describe()));
+        }
+        return isDone;
+    }
+
+    boolean endsMemberChange(Check check) {
         boolean areAllHealthy =
                 nemesis.afflicted().isEmpty() && plan.bugs().stream().noneMatch(Bug::isHarmful);
         if (areAllHealthy
                 && !Patience.await(
-                        Patience.BOUND,
-                        backlog.watch(),
-                        () -> administration.changing().isEmpty())) {
-            report.accept(new Violation(Check.COLD_RESTART, "the member change does not end" + describe()));
+                        bound, backlog.watch(), () -> administration.changing().isEmpty())) {
+            report.accept(new Violation(check, "the member change does not end" + describe()));
             return false;
         }
         return true;
@@ -277,7 +312,7 @@ final class Liveness {
     /** Repeats a request with new clients until it succeeds. */
     private <T> Optional<T> require(Check check, String what, Function<GroupClient, CompletableFuture<T>> request) {
         AtomicReference<CompletableFuture<T>> attempt = new AtomicReference<>(request.apply(clients.newClient()));
-        boolean isAnswered = Patience.await(Patience.BOUND, backlog.watch(), () -> {
+        boolean isAnswered = Patience.await(bound, backlog.watch(), () -> {
             if (attempt.get().isCompletedExceptionally()) {
                 lastRefusal = attempt.get()
                         .handle((answer, failure) -> failure.getMessage())
@@ -302,7 +337,7 @@ final class Liveness {
                         report.accept(new Violation(Check.FALSE_HALT, status.getNode() + ": " + describe(status))));
     }
 
-    private String describe() {
+    String describe() {
         Map<String, CompletableFuture<Status>> statuses = new TreeMap<>();
         hosts.supervised().forEach(node -> statuses.put(node, administration.status(node, false)));
         StringBuilder text = new StringBuilder();

@@ -31,6 +31,7 @@ final class Nemesis {
     private record Fault(Step step, String node) {}
 
     private final Hosts hosts;
+    private final Disturbances disturbances;
     private final Coverage coverage;
     private final List<Fault> faults = new ArrayList<>();
     /** The only node whose files get damaged, so that a quorum stays intact. */
@@ -38,8 +39,9 @@ final class Nemesis {
 
     private final Set<Action> damage = EnumSet.noneOf(Action.class);
 
-    Nemesis(Hosts hosts, Coverage coverage) {
+    Nemesis(Hosts hosts, Disturbances disturbances, Coverage coverage) {
         this.hosts = hosts;
+        this.disturbances = disturbances;
         this.coverage = coverage;
     }
 
@@ -64,6 +66,9 @@ final class Nemesis {
             damage(step, damaged == null ? nodes.get(0) : damaged);
             return;
         }
+        if (step.action() == Action.FAILED_READ) {
+            nodes.forEach(node -> hosts.disk(node).failNextRead(step));
+        }
         boolean isAnyRunning = nodes.stream().anyMatch(hosts.running()::contains);
         nodes.forEach(node -> faults.add(new Fault(step, node)));
         apply();
@@ -82,6 +87,7 @@ final class Nemesis {
     private void damage(Step step, String node) {
         damaged = node;
         damage.add(step.action());
+        disturbances.onAfflicted(afflicted());
         if (step.action() == Action.FLIPPED_BIT) {
             flipBits(step, node);
         } else if (hosts.running().contains(node)) {
@@ -115,6 +121,7 @@ final class Nemesis {
     void expectRejoin() {
         damage.clear();
         damaged = null;
+        disturbances.onAfflicted(afflicted());
     }
 
     /** The nodes on which the group cannot rely. */
@@ -147,6 +154,7 @@ final class Nemesis {
     }
 
     private void apply() {
+        disturbances.onAfflicted(afflicted());
         hosts.all().forEach(node -> hosts.disk(node).set(stepsOn(node)));
         hosts.holdDown(faults.stream()
                 .filter(fault -> KEEPING_DOWN.contains(fault.step.action()))

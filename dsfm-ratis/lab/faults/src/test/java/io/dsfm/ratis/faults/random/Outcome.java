@@ -28,6 +28,24 @@ record Outcome(Plan plan, List<Violation> violations, boolean isUndecided, Cover
                 .map(this::nameOf);
     }
 
+    /** Whether it has a new failure that counts only if a second run has it too. */
+    boolean needsConfirmation() {
+        return violations.stream().anyMatch(this::needsConfirmation);
+    }
+
+    private boolean needsConfirmation(Violation violation) {
+        return violation.needsConfirmation() && KnownFailure.of(this, violation).isEmpty();
+    }
+
+    /** Drops the failures that a second run does not confirm. */
+    Outcome confirmedBy(Outcome second) {
+        List<Violation> confirmed = violations.stream()
+                .filter(violation ->
+                        !needsConfirmation(violation) || second.failures().contains(nameOf(violation)))
+                .toList();
+        return new Outcome(plan, confirmed, isUndecided, coverage);
+    }
+
     boolean hasLogged(String text) {
         return coverage.lines().stream().anyMatch(line -> line.contains(text));
     }

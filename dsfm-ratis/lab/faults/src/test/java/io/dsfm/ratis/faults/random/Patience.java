@@ -35,6 +35,12 @@ final class Patience {
     private static final AtomicLong PACE_MILLIS = new AtomicLong();
     private static final AtomicLong CALM_TICKS = new AtomicLong();
 
+    /** Longer than any limit after which a node stops an instance. */
+    private static final int QUIET_TICKS_MIN = 8;
+
+    private static volatile boolean isCpuShared;
+    private static volatile long tickStartNanos;
+
     /** The machine was too busy for a verdict. */
     static final class OverloadException extends RuntimeException {}
 
@@ -50,20 +56,24 @@ final class Patience {
     }
 
     private static void tick(Contention contention) {
-        long startNanos = System.nanoTime();
+        tickStartNanos = System.nanoTime();
         for (int i = 0; i < WAKE_UPS; i++) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS / WAKE_UPS));
             PACE_MILLIS.addAndGet(TICK_MILLIS / WAKE_UPS);
         }
-        boolean isOnTime = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) <= TICK_MILLIS_MAX;
+        boolean isOnTime = isTickOnTime();
         boolean isCold = contention.isJvmCold();
-        boolean isShared = contention.isCpuShared();
+        isCpuShared = contention.isCpuShared();
         if (isOnTime && !isCold && !contention.isDiskSlow()) {
-            CLOCK_MILLIS.addAndGet(isShared ? TICK_MILLIS / SHARED_CPU_DIVISOR : TICK_MILLIS);
+            CLOCK_MILLIS.addAndGet(isCpuShared ? TICK_MILLIS / SHARED_CPU_DIVISOR : TICK_MILLIS);
             CALM_TICKS.incrementAndGet();
         } else {
             CALM_TICKS.set(0);
         }
+    }
+
+    private static boolean isTickOnTime() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - tickStartNanos) <= TICK_MILLIS_MAX;
     }
 
     static long nowMillis() {
@@ -86,6 +96,11 @@ final class Patience {
     /** Whether the last few ticks have all counted. */
     static boolean isCalm() {
         return CALM_TICKS.get() >= 2;
+    }
+
+    /** Whether no thread can have starved during the last seconds. */
+    static boolean isQuiet() {
+        return CALM_TICKS.get() >= QUIET_TICKS_MIN && !isCpuShared && isTickOnTime();
     }
 
     static boolean await(Duration bound, BooleanSupplier condition) {

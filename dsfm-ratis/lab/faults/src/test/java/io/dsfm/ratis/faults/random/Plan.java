@@ -15,6 +15,8 @@ record Plan(long seed, Layout layout, String policy, Release release, int voters
 
     /** A property of the group, the application, the load or the operator, and the percentage of seeds that have it. */
     enum Trait {
+        /** Layout 1 with correct code, three voters and no changed setting, which is what most users run. */
+        DEFAULTS(33),
         SERVICE(15),
         FREEZABLE(50),
         REVERTIBLE(50),
@@ -22,6 +24,8 @@ record Plan(long seed, Layout layout, String policy, Release release, int voters
         SLOW_DIGEST(35),
         /** The leader's machine is much faster than the others, at the start and at the end of the schedule. */
         UNEVEN_MACHINES(25),
+        /** The slow ones among uneven machines cannot keep up with the load. */
+        LAGGING_FOLLOWERS(50),
         FREQUENT_SNAPSHOTS(60),
         /** The log is soon compacted behind a snapshot, but has hardly any preallocated space. */
         SMALL_SEGMENTS(70),
@@ -29,6 +33,14 @@ record Plan(long seed, Layout layout, String policy, Release release, int voters
         TRUST_EARLIEST(10),
         /** Enough bytes to pass through the log's caches and queues. */
         LARGE_INPUTS(4),
+        /** Some replies and answers are large. */
+        LARGE_OUTPUTS(15),
+        /** The first subscribers take their time, and have the smallest window. */
+        SLOW_SUBSCRIBERS(25),
+        /** Sessions and idempotency keys expire within seconds. */
+        EXPIRY(15),
+        /** All nodes restart before the faulty ones could catch up. */
+        RESTARTS_UNHEALED(30),
         /** The permanent faults last long enough for backoffs to grow. */
         LONG_AFTERMATH(50),
         /** Each fault strikes while an input is in the log, but has no result yet. */
@@ -56,6 +68,19 @@ record Plan(long seed, Layout layout, String policy, Release release, int voters
 
     boolean has(Step.Action action) {
         return steps.stream().anyMatch(step -> step.action() == action);
+    }
+
+    List<Step> conditions() {
+        return steps.stream().filter(step -> step.atMillis() == Step.FROM_START).toList();
+    }
+
+    /** Returns the amount of a condition, or 0 if the plan does not have it. */
+    int amountOf(Step.Action condition) {
+        return conditions().stream()
+                .filter(step -> step.action() == condition)
+                .mapToInt(Step::amount)
+                .max()
+                .orElse(0);
     }
 
     List<String> founders() {

@@ -10,6 +10,7 @@ import io.dsfm.ratis.faults.random.Step.Target;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -29,11 +30,26 @@ final class Planner {
     private static final List<Action> OUTAGES =
             List.of(Action.KILL, Action.KILL, Action.PAUSE, Action.PARTITION, Action.ONE_WAY_PARTITION);
 
-    /** What damage or a full disk does depends on the file that it hits, so these two need more tries. */
+    /** What damage or a full disk does depends on the file that it hits, so these need more tries. */
     private static final List<Action> DISK_FAULTS = Stream.concat(
                     Family.DISK.actions().stream(),
-                    Stream.of(Action.FLIPPED_BIT, Action.FLIPPED_BIT, Action.FULL_DISK, Action.FULL_DISK))
+                    Stream.of(Action.FLIPPED_BIT, Action.FLIPPED_BIT, Action.FULL_DISK, Action.LOST_DISK))
             .toList();
+
+    /** The traits that need other settings than the defaults. */
+    private static final Set<Trait> SETTINGS = Set.of(
+            Trait.FREQUENT_SNAPSHOTS, Trait.SMALL_SEGMENTS, Trait.SHORT_RETENTION, Trait.TRUST_EARLIEST, Trait.EXPIRY);
+
+    /** The percentage of the seeds that have each condition. */
+    private static final Map<Action, Integer> CONDITIONS = new EnumMap<>(Map.of(
+            Action.OVERLOAD, 5,
+            Action.BULK_CLIENT, 6,
+            Action.SLOW_SNAPSHOTS, 8,
+            Action.LEAK, 4,
+            Action.SLOW_FSYNC, 18,
+            Action.FSYNC_SPIKES, 10,
+            Action.LITTLE_SPACE, 8,
+            Action.LONG_LINKS, 20));
 
     /** Any operator may take these steps. The others need an occasion. */
     private static final List<Action> ROUTINE =
@@ -44,17 +60,23 @@ final class Planner {
      * that reach this part. If all were drawn independently, five of them would hardly ever meet.
      */
     private enum Focus {
-        OUTPUTS(22),
-        STATE(26),
+        OUTPUTS(20),
+        STATE(22),
         SPEED(6),
-        ANY_METHOD(12),
-        DISKS(24),
-        MACHINES(10);
+        ANY_METHOD(10),
+        DISKS(20),
+        MACHINES(18),
+        /** No fault and no command, so nothing may happen. */
+        NOTHING(4);
 
         final int percent;
 
         Focus(int percent) {
             this.percent = percent;
+        }
+
+        boolean hasBugs() {
+            return this != DISKS && this != MACHINES && this != NOTHING;
         }
     }
 
@@ -62,15 +84,18 @@ final class Planner {
     private final List<Step> steps = new ArrayList<>();
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
     private final Set<Action> enabled = EnumSet.noneOf(Action.class);
+    private final boolean hasDefaults;
     private final Focus focus;
     private final Layout layout;
 
     private Planner(long seed) {
         random = new SplittableRandom(seed);
+        hasDefaults = chance(Trait.DEFAULTS.percent);
         focus = pick(Stream.of(Focus.values())
+                .filter(each -> !hasDefaults || !each.hasBugs())
                 .flatMap(each -> Collections.nCopies(each.percent, each).stream())
                 .toList());
-        layout = drawLayout();
+        layout = hasDefaults ? Layout.SINGLE : drawLayout();
     }
 
     private Layout drawLayout() {
@@ -83,8 +108,7 @@ final class Planner {
             return Layout.SPREAD_MAJORITY;
         }
         // The layouts that promise the most get the most faulty variants.
-        boolean isOnVariants = focus != Focus.DISKS && focus != Focus.MACHINES;
-        return pick(isOnVariants && chance(65) ? Layout.COMPARING : List.of(Layout.values()));
+        return pick(focus.hasBugs() && chance(65) ? Layout.COMPARING : List.of(Layout.values()));
     }
 
     static Plan draw(long seed) {
@@ -92,20 +116,43 @@ final class Planner {
     }
 
     private Plan plan(long seed) {
-        Release release = chance(focus == Focus.MACHINES ? 35 : 80)
+        Release release = hasDefaults || chance(focus == Focus.MACHINES ? 50 : 80)
                 ? Release.COMMITTED
                 : pick(List.of(Release.COVERED, Release.LOCAL));
         drawTraits();
         List<Bug> bugs = drawBugs();
         scheduleBugs(bugs);
-        enableActions(Promise.of(layout, bugs), release);
+        if (focus != Focus.NOTHING) {
+            enableActions(Promise.of(layout, bugs), release);
+        }
         enabled.forEach(this::schedule);
-        if (chance(lastFaultPercent())) {
+        boolean mayChangeLate =
+                (focus == Focus.MACHINES || focus == Focus.DISKS) && !enabled.contains(Action.MEMBER_CHANGE);
+        boolean changesLate = mayChangeLate && !hasDefaults && chance(45);
+        if (changesLate || chance(lastFaultPercent())) {
             Action last = enabled.contains(Action.HUNG_DISK) ? Action.HUNG_DISK : pick(OUTAGES);
             add(Step.ON_RECOVERY, last, chance(80) ? Target.LEADER : Target.FOLLOWER, 0, null);
         }
+        if (changesLate) {
+            scheduleLateMemberChange();
+        }
+        drawConditions();
         steps.sort(Comparator.comparingLong(Step::atMillis));
-        return new Plan(seed, layout, pick(layout.policies), release, chance(90) ? 3 : 5, traits, List.copyOf(steps));
+        if (hasDefaults) {
+            traits.add(Trait.DEFAULTS);
+            traits.removeAll(SETTINGS);
+        }
+        // While one of three voters is away, the leader refuses to change the others.
+        int voters = changesLate || (!hasDefaults && chance(6)) ? 5 : 3;
+        return new Plan(seed, layout, pick(layout.policies), release, voters, traits, List.copyOf(steps));
+    }
+
+    private void drawConditions() {
+        CONDITIONS.forEach((condition, percent) -> {
+            if (chance(percent)) {
+                add(Step.FROM_START, condition, targetOf(condition), 0, null);
+            }
+        });
     }
 
     /** A fault on recovery takes the place of one that would have stayed from the schedule. */
@@ -113,6 +160,7 @@ final class Planner {
         return switch (focus) {
             case OUTPUTS -> 85;
             case DISKS, SPEED -> 25;
+            case NOTHING -> 0;
             default -> 50;
         };
     }
@@ -125,10 +173,11 @@ final class Planner {
                 Map.of(Trait.FREQUENT_SNAPSHOTS, 90, Trait.SLOW_DIGEST, 85, Trait.PROBES, 10, Trait.FREEZABLE, 10);
             // Only the inputs that stay in the log are read and executed again.
             case SPEED, DISKS -> Map.of(Trait.FREQUENT_SNAPSHOTS, 25, Trait.SMALL_SEGMENTS, 25);
-            case ANY_METHOD, MACHINES -> Map.of(Trait.SERVICE, 35);
+            case ANY_METHOD, NOTHING -> Map.of(Trait.SERVICE, 35);
+            case MACHINES -> Map.of(Trait.SERVICE, 35, Trait.UNEVEN_MACHINES, 40);
         };
         for (Trait trait : Trait.values()) {
-            if (chance(percents.getOrDefault(trait, trait.percent))) {
+            if (trait != Trait.DEFAULTS && chance(percents.getOrDefault(trait, trait.percent))) {
                 traits.add(trait);
             }
         }
@@ -138,7 +187,7 @@ final class Planner {
     }
 
     private List<Bug> drawBugs() {
-        if (focus == Focus.DISKS || focus == Focus.MACHINES) {
+        if (!focus.hasBugs()) {
             return List.of();
         }
         List<String> variants = Stream.of("n1", "n2", "n3")
@@ -184,7 +233,9 @@ final class Planner {
     private void scheduleBugs(List<Bug> bugs) {
         long atMillis = random.nextLong(Plan.SCHEDULE_MILLIS / 8, Plan.SCHEDULE_MILLIS * 2 / 3);
         for (Bug bug : bugs) {
-            add(bug.isInInput() ? atMillis : atMillis / 4, Action.BUG, Target.ALL, 0, bug);
+            // A bug in a snapshot that only later states trigger follows some good snapshots.
+            boolean isLate = bug.isInInput() || (bug.method().equals("writeSnapshot") && chance(50));
+            add(isLate ? atMillis : atMillis / 4, Action.BUG, Target.ALL, 0, bug);
             provoke(bug.method());
             atMillis += chance(60) ? 0 : random.nextLong(Plan.SCHEDULE_MILLIS / 3);
         }
@@ -217,6 +268,9 @@ final class Planner {
     private void enableActions(Promise promise, Release release) {
         boolean isOnMachines = focus == Focus.MACHINES;
         enable(Family.MACHINE.actions(), isOnMachines ? 100 : 45, isOnMachines ? 65 : 35);
+        if (chance(isOnMachines || focus == Focus.DISKS ? 25 : 5)) {
+            enabled.add(Action.POWER_CUT);
+        }
         enable(ROUTINE, isOnMachines ? 80 : 35, 50);
         enable(DISK_FAULTS, focus == Focus.DISKS ? 100 : 10, 25);
         if (promise.remedy() == Remedy.SKIP && chance(50)) {
@@ -242,7 +296,8 @@ final class Planner {
         switch (action) {
             case DEPLOY -> scheduleDeploy();
             case FLIPPED_BIT -> scheduleFlippedBits();
-            case RESTART_ALL, MEMBER_CHANGE, LOST_DISK -> schedule(action, 1);
+            case LOST_DISK -> scheduleLostDisk();
+            case MEMBER_CHANGE, RESTART_ALL -> schedule(action, 1);
             default -> schedule(action, random.nextInt(1, 4));
         }
     }
@@ -267,6 +322,29 @@ final class Planner {
         }
     }
 
+    /** A lost disk matters if it had one of only two copies, and if the group soon needs that node's vote. */
+    private void scheduleLostDisk() {
+        long atMillis = random.nextLong(Plan.SCHEDULE_MILLIS / 4, Plan.SCHEDULE_MILLIS * 3 / 4);
+        add(atMillis, Action.LOST_DISK, targetOf(Action.LOST_DISK), 0, null);
+        if (chance(70)) {
+            long awayMillis = random.nextLong(atMillis);
+            add(awayMillis, pick(OUTAGES), Target.FOLLOWER, atMillis - awayMillis + random.nextLong(1_000), null);
+        }
+        if (chance(70)) {
+            Action crash = pick(List.of(Action.KILL, Action.POWER_CUT));
+            Target target = chance(50) ? Target.LEADER : Target.ALL;
+            add(atMillis + random.nextLong(Plan.SCHEDULE_MILLIS / 4), crash, target, random.nextLong(100, 1_200), null);
+        }
+    }
+
+    /** A node that is away during a change must learn of it later, from the log or with a snapshot. */
+    private void scheduleLateMemberChange() {
+        add(Step.ON_RECOVERY, Action.MEMBER_CHANGE, targetOf(Action.MEMBER_CHANGE), 0, null);
+        if (chance(80)) {
+            traits.addAll(List.of(Trait.FREQUENT_SNAPSHOTS, Trait.SMALL_SEGMENTS));
+        }
+    }
+
     /** Damage shows only when the file is read: at a restart, or for a follower that lags by more than the caches hold. */
     private void scheduleFlippedBits() {
         Target target = targetOf(Action.FLIPPED_BIT);
@@ -281,10 +359,10 @@ final class Planner {
 
     private Target targetOf(Action action) {
         return switch (action) {
-            case RESTART_ALL -> Target.ALL;
+            case RESTART_ALL, OVERLOAD, BULK_CLIENT, SLOW_SNAPSHOTS, LONG_LINKS -> Target.ALL;
             // Replicas store the same data, so their disks tend to fill up together.
-            case FULL_DISK -> chance(35) ? Target.ALL : pick(List.of(Target.values()));
-            case KILL, POWER_CUT, SNAPSHOT -> pick(List.of(Target.values()));
+            case FULL_DISK, LITTLE_SPACE, SLOW_FSYNC -> chance(35) ? Target.ALL : pick(List.of(Target.values()));
+            case KILL, POWER_CUT, SNAPSHOT, FSYNC_SPIKES -> pick(List.of(Target.values()));
             default -> chance(60) ? Target.LEADER : Target.FOLLOWER;
         };
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class PlannerTest {
 
     private static final List<Plan> PLANS =
-            LongStream.rangeClosed(1, 20_000).mapToObj(Planner::draw).toList();
+            LongStream.rangeClosed(1, 40_000).mapToObj(Planner::draw).toList();
 
     @Test
     void aSeedAlwaysDrawsTheSamePlan() {
@@ -40,6 +40,18 @@ final class PlannerTest {
                 .mapToInt(layout -> layout.policies.size())
                 .sum();
         assertThat(groups).isEqualTo(2L * 2 * policies * Release.values().length);
+    }
+
+    @Test
+    void aThirdOfThePlansRunWhatMostUsersRun() {
+        List<Plan> usual =
+                PLANS.stream().filter(plan -> plan.has(Trait.DEFAULTS)).toList();
+
+        assertThat(usual.size() * 100 / PLANS.size()).isBetween(31, 35);
+        assertThat(usual)
+                .allMatch(plan -> plan.layout() == Layout.SINGLE
+                        && plan.release() == Release.COMMITTED
+                        && plan.bugs().isEmpty());
     }
 
     @Test

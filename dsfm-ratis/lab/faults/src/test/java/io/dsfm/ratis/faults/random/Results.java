@@ -2,6 +2,7 @@ package io.dsfm.ratis.faults.random;
 
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.faults.Journal;
 import io.dsfm.ratis.stream.StreamResult;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,13 +42,32 @@ final class Results {
 
     private final Application application;
     private final Map<Long, Set<Seen>> bySequence = new TreeMap<>();
+    private final Shown shown;
+    private long lastCommittedSequence;
     private long revokedFrom = Long.MAX_VALUE;
     private boolean isAfterRestart;
     private @Nullable String wrong;
     private @Nullable String broken;
 
-    Results(Application application) {
+    /** Learns of each input that a client has seen. */
+    interface Shown {
+        void onShown(long number, boolean isStreamed, String source);
+    }
+
+    Results(Application application, Shown shown) {
         this.application = application;
+        this.shown = shown;
+    }
+
+    void onAnswer(List<Long> journal, String source) {
+        if (!journal.isEmpty()) {
+            shown.onShown(journal.get(journal.size() - 1), false, source);
+        }
+    }
+
+    /** The highest sequence that a stream has shown. */
+    synchronized long lastCommittedSequence() {
+        return lastCommittedSequence;
     }
 
     void onReply(Result result, String source) {
@@ -62,7 +82,7 @@ final class Results {
         for (ByteString payload : payloads) {
             Call call = Call.in(payload.asReadOnlyByteBuffer());
             if (call != null && call.has(Call.SETS_TIMER)) {
-                events.onTimerFired(call.number(), result.sequence());
+                events.onTimerFired(call.number(), result.sequence(), result.timestampNanos());
             }
         }
         events.onStreamed(result.sequence());
@@ -75,9 +95,12 @@ final class Results {
         bySequence
                 .computeIfAbsent(sequence, unused -> new LinkedHashSet<>())
                 .add(new Seen(ByteString.copyFrom(reply), index, streamed, source, isAfterRestart));
-        application
-                .replyOf(reply)
-                .filter(decoded -> decoded.version() < 0)
+        if (streamed != null) {
+            lastCommittedSequence = Math.max(lastCommittedSequence, sequence);
+        }
+        Optional<Journal.Reply> call = application.replyOf(reply);
+        call.ifPresent(decoded -> shown.onShown(decoded.number(), streamed != null, source));
+        call.filter(decoded -> decoded.version() < 0)
                 .ifPresent(decoded -> onWrong(source + ": sequence=" + sequence + ", " + decoded));
     }
 

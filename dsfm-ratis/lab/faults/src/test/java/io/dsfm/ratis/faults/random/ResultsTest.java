@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 final class ResultsTest {
 
     private final Plan plan = new Plan(1, Layout.SINGLE, "earliest", Release.COMMITTED, 3, Set.of(), List.of());
-    private final Results results = new Results(new Application(plan, new Bugs(new Coverage())));
+    private final Results results =
+            new Results(new Application(plan, new Bugs(new Coverage())), (number, isStreamed, source) -> {});
 
     @Test
     void findsAReplyThatTheStreamContradictsUnlessItMayBeLost() {
@@ -51,15 +52,27 @@ final class ResultsTest {
 
     @Test
     void findsATimerThatIsLostOrFiresTwice() {
-        results.events.onTimerSet(7, 1);
-        LongStream.rangeClosed(1, Events.TIMER_RESULTS_MAX + 1).forEach(results.events::onStreamed);
-        assertThat(results.events.violation().orElseThrow()).contains("fired=[]");
-
-        results.events.onTimerFired(7, 5);
+        results.events.onTimerSet(7, 1, 100);
+        results.events.onTimerSet(8, 2, 200);
+        LongStream.rangeClosed(1, 6).forEach(results.events::onStreamed);
         assertThat(results.events.violation()).isEmpty();
 
-        results.events.onTimerFired(7, 6);
-        assertThat(results.events.violation().orElseThrow()).contains("fired=[5, 6]");
+        results.events.onTimerFired(8, 6, 200);
+        assertThat(results.events.violation().orElseThrow()).contains("fired=[]");
+
+        results.events.onTimerFired(7, 4, 100);
+        assertThat(results.events.violation()).isEmpty();
+
+        results.events.onTimerFired(7, 5, 100);
+        assertThat(results.events.violation().orElseThrow()).contains("did not fire once", "sequence=4", "sequence=5");
+    }
+
+    @Test
+    void findsATimerThatFiresEarly() {
+        results.events.onTimerSet(7, 1, 100);
+        results.events.onTimerFired(7, 2, 99);
+
+        assertThat(results.events.violation().orElseThrow()).contains("fired early");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.dsfm.ratis.faults.random.Bug.Symptom;
 import io.dsfm.ratis.faults.random.Plan.Trait;
 import io.dsfm.ratis.faults.random.Promise.Remedy;
 import io.dsfm.ratis.faults.random.Step.Action;
+import io.dsfm.ratis.faults.random.Step.Family;
 import io.dsfm.ratis.faults.random.Violation.Check;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,17 +27,20 @@ import java.util.function.Predicate;
  * Runs one {@link Plan}, in these phases:
  *
  * <ol>
- *   <li>The group starts, and the schedule runs under load.
+ *   <li>The group starts under load, and must keep its promise under each condition.
+ *   <li>The schedule runs, under all conditions together.
  *   <li>Only as much is healed as the {@link Promise} needs. The other faults stay, and the group must serve.
- *   <li>Everything is healed, all nodes restart, and the group must serve again.
+ *   <li>Everything is healed, and each node must lead once.
+ *   <li>All nodes restart, and the group must serve again.
  *   <li>Everything that clients have seen is compared.
  * </ol>
  *
- * <p>Threading: one thread, and another for the operator on duty.
+ * <p>Threading: one thread, another for the operator on duty, and a third that samples the nodes.
  */
 final class Run {
 
     private static final Duration DUTY_INTERVAL = Duration.ofMillis(400);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
     private static final int INPUTS_UNDER_FAULTS = 64;
     private static final int AFTERMATH_ROUNDS = 5;
     private static final Duration ROUND_INTERVAL = Duration.ofSeconds(1);
@@ -54,6 +59,10 @@ final class Run {
     private final Administration administration;
     private final Liveness liveness;
     private final Safety safety;
+    private final Disturbances disturbances;
+    private final LongLinks links;
+    private final Conditions conditions;
+    private final VoterAgreement voters;
     private volatile boolean isOnDuty;
     private volatile boolean isOver;
     private boolean isUndecided;
@@ -62,11 +71,15 @@ final class Run {
         this.plan = plan;
         this.promise = Promise.of(plan.layout(), plan.bugs());
         this.application = new Application(plan, bugs);
-        this.results = new Results(application);
         this.hosts = new Hosts(directory, plan, application, bugs, coverage);
-        this.nemesis = new Nemesis(hosts, coverage);
-        this.clients = new Clients(plan, hosts, application, bugs, results);
-        this.administration = new Administration(plan, hosts, application, results, coverage);
+        this.results = new Results(application, new Durability(plan, hosts, this::report)::onShown);
+        this.disturbances = new Disturbances(plan, hosts, this::report);
+        this.voters = new VoterAgreement(hosts, this::report);
+        this.nemesis = new Nemesis(hosts, disturbances, coverage);
+        this.clients = new Clients(plan, hosts, application, bugs, results, disturbances);
+        this.links = new LongLinks(hosts.links(), plan.seed());
+        this.conditions = new Conditions(hosts, nemesis, clients, bugs, links, coverage);
+        this.administration = new Administration(plan, hosts, application, results, disturbances, coverage);
         this.liveness =
                 new Liveness(plan, hosts, nemesis, clients, administration, coverage, bugs.backlog, this::report);
         this.safety = new Safety(plan, hosts, clients, results, application, this::report);
@@ -92,17 +105,23 @@ final class Run {
     }
 
     private void report(Violation violation) {
-        coverage.note(violation.toString());
-        if (failedInPhase.add(violation.check())) {
+        if (isOver && violation.needsConfirmation()) {
+            return; // the test is closing its clients and nodes
+        }
+        boolean isFirst = failedInPhase.add(violation.check());
+        if (isFirst || violation.check() == Check.CONDITION) {
+            coverage.note(violation.toString());
             violations.add(violation);
         }
     }
 
     private void runAndClose() {
         try (application;
+                links;
                 hosts;
                 administration;
-                clients) {
+                clients;
+                conditions) {
             try {
                 run();
             } finally {
@@ -122,42 +141,109 @@ final class Run {
     }
 
     private void run() {
+        Elections elections = new Elections(plan, hosts, results, disturbances::onElected, this::report);
+        hosts.links().intercept(message -> {
+            elections.onMessage(message);
+            links.send(message);
+        });
         plan.founders().forEach(hosts::supervise);
         if (!liveness.serves(Check.PROGRESS, 1, 0) || !liveness.catchesUp()) {
             return;
         }
-        slowDownFollowers();
         Threads.start(this::watch);
+        Threads.start(this::sample);
         clients.start();
+        if (!beginConditions()) {
+            return;
+        }
+        slowDownFollowers();
         runSchedule();
+        conditions.end(condition -> condition == Action.OVERLOAD || condition == Action.BULK_CLIENT);
         slowDownFollowers();
         liveness.checkServesOrIsNotReady();
         if (promise.remedy() != Remedy.HOPELESS) {
             boolean serves = servesUnderFaults();
+            conditions.end(condition -> condition != Action.LONG_LINKS && condition != Action.LITTLE_SPACE);
+            boolean rotatesFirst = serves && !plan.has(Trait.RESTARTS_UNHEALED);
+            if (rotatesFirst) {
+                rotate();
+            }
             // A group that a bug has stopped would only fail again, since the bug survives the restart.
             if ((serves || plan.bugs().isEmpty()) && canReplay()) {
-                restartCold();
+                restartCold(!rotatesFirst);
             }
         }
         safety.checkResults();
-        safety.checkExits();
+        new Repairs(plan, hosts, coverage, this::report).check();
+    }
+
+    /** Returns whether the group serves after the conditions' own checks. */
+    private boolean beginConditions() {
+        ProgressPromises promises = new ProgressPromises(conditions, clients, hosts, bugs, results, this::report);
+        List<Step> lasting = new ArrayList<>();
+        for (Step condition : plan.conditions()) {
+            // A leak that stops the group would fail all later checks.
+            if (promises.check(condition) || condition.action() != Action.LEAK) {
+                lasting.add(condition);
+            }
+            if (!liveness.serves(Check.PROGRESS, 1, 0)) {
+                return false;
+            }
+        }
+        lasting.forEach(conditions::begin);
+        return true;
+    }
+
+    private void sample() {
+        while (!isOver) {
+            try {
+                disturbances.sample();
+                voters.sample();
+            } catch (RuntimeException e) {
+                coverage.note("a node has stopped during a sample: " + e);
+            }
+            Patience.pace(SAMPLE_INTERVAL);
+        }
+    }
+
+    /** A group that needs an operator, or has released a wrong result, may depend on who leads. */
+    private void rotate() {
+        if (promise.remedy() != Remedy.NONE || !promise.isCorrect()) {
+            return;
+        }
+        coverage.note("healing everything, for each node to lead");
+        bugs.stopMarking();
+        bugs.pace.fastNode = "";
+        nemesis.healAllBut(0);
+        if (liveness.serves(Check.ROTATION, 1, 0)
+                && liveness.endsMemberChange(Check.ROTATION)
+                && liveness.catchesUp()) {
+            voters.sample(); // the next leader's first entry names the voters again
+            new Rotation(plan, hosts, clients, administration, liveness, application, results, this::report).run();
+        }
     }
 
     private void slowDownFollowers() {
         if (plan.has(Trait.UNEVEN_MACHINES)) {
-            hosts.leader().ifPresent(leader -> bugs.fastNode = leader);
+            bugs.pace.isLagging = plan.has(Trait.LAGGING_FOLLOWERS);
+            hosts.leader().ifPresent(leader -> bugs.pace.fastNode = leader);
         }
     }
 
     private void runSchedule() {
         long startMillis = Patience.paceMillis();
-        for (Step step :
-                plan.keeping(each -> each.atMillis() != Step.ON_RECOVERY).steps()) {
+        for (Step step : plan.keeping(Step::isInSchedule).steps()) {
             healUntil(startMillis, step.atMillis());
             switch (step.action().family) {
-                case VARIANT -> bugs.arm(step);
+                case VARIANT -> {
+                    disturbances.onBug();
+                    bugs.arm(step);
+                }
+                case CONDITION -> throw new IllegalArgumentException("a condition has no time: " + step);
                 case MACHINE, DISK -> inject(step);
-                case OPERATOR -> administration.begin(step, nemesis.targetsOf(step));
+                case OPERATOR -> {
+                    var unused = administration.begin(step, nemesis.targetsOf(step));
+                }
             }
         }
         healUntil(startMillis, Plan.SCHEDULE_MILLIS);
@@ -180,8 +266,7 @@ final class Run {
 
     private boolean servesUnderFaults() {
         coverage.note("healing as much as this needs: " + promise);
-        List<Step> last =
-                plan.keeping(step -> step.atMillis() == Step.ON_RECOVERY).steps();
+        List<Step> last = onRecovery(family -> family != Family.OPERATOR);
         nemesis.healAllBut(Math.max(0, sparedNodes() - last.size()));
         applyRemedy();
         if (!liveness.serves(Check.PROGRESS, 1, 0)) {
@@ -193,10 +278,26 @@ final class Run {
         if (!nemesis.afflicted().isEmpty()) {
             coverage.onPath("had to serve beside a permanently faulty node");
         }
+        if (!onRecovery(family -> family == Family.OPERATOR).stream().allMatch(this::changesMembers)) {
+            return false;
+        }
         // A bug in a query may cost that query its answer.
         boolean mustAnswer = plan.has(Trait.QUERIES)
                 && plan.bugs().stream().noneMatch(bug -> bug.method().equals("query"));
         return keepsServing() && (!mustAnswer || liveness.answersQuery()) && liveness.catchesUp();
+    }
+
+    private List<Step> onRecovery(Predicate<Family> isWanted) {
+        return plan.keeping(step -> step.atMillis() == Step.ON_RECOVERY && isWanted.test(step.action().family))
+                .steps();
+    }
+
+    /** One faulty node must not hold up a change of the members. */
+    private boolean changesMembers(Step change) {
+        if (!liveness.serves(Check.PROGRESS, 1, 0)) {
+            return false;
+        }
+        return liveness.finishes(change, administration.begin(change, nemesis.targetsOf(change)));
     }
 
     /** Returns whether clients are served. A stuck subscriber does not keep the other checks from running. */
@@ -220,7 +321,12 @@ final class Run {
         boolean mayPollAll = plan.release() != Release.COMMITTED
                 && (hosts.crashedNodes() > 0 || !plan.bugs().isEmpty());
         boolean needsAll = mayPollAll || !administration.changing().isEmpty();
-        return promise.sparesNodes() && !needsAll ? plan.voters() / 2 : 0;
+        if (!promise.sparesNodes() || needsAll) {
+            return 0;
+        }
+        // A promotion needs a majority of the enlarged group without the new voter.
+        boolean promotes = !onRecovery(family -> family == Family.OPERATOR).isEmpty();
+        return promotes ? plan.voters() / 2 - 1 : plan.voters() / 2;
     }
 
     private Remedy remedyFor(Bug bug) {
@@ -280,15 +386,18 @@ final class Run {
     }
 
     /** The bugs in {@code execute} stay, because released results may depend on them. */
-    private void restartCold() {
+    private void restartCold(boolean rotatesAfterwards) {
         coverage.note("healing everything, for the cold restart");
         failedInPhase.clear();
         bugs.stopMarking();
         clients.unsubscribe(List.copyOf(clients.subscribers));
-        hosts.stopAll(() -> {
-            bugs.fix(bug -> bug.isHarmful() && !bug.isInInput());
-            bugs.fastNode = "";
-            nemesis.healAllBut(0);
+        disturbances.during(() -> {
+            hosts.stopAll(() -> {
+                bugs.fix(bug -> bug.isHarmful() && !bug.isInInput());
+                bugs.pace.fastNode = "";
+                nemesis.healAllBut(0);
+            });
+            return null;
         });
         if (!plan.has(Action.MEMBER_CHANGE)) { // an empty node asks the members that its configuration names
             nemesis.expectRejoin();
@@ -299,6 +408,10 @@ final class Run {
         results.onSettledAfterRestart();
         // The load gives a result to a stream that has just restarted at a snapshot.
         liveness.servesSubscribers(safety.isHistoryIntact());
+        if (rotatesAfterwards) {
+            clients.subscribeAtEachNode(false);
+            rotate();
+        }
         clients.stopLoad();
         if (liveness.finishesPendingWork()) {
             liveness.readJournal().ifPresent(journal -> safety.checkJournal(journal, administration.backups));

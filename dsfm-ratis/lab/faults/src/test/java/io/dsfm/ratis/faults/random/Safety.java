@@ -105,17 +105,4 @@ record Safety(
             return false;
         }
     }
-
-    /** A faulty variant can stop any node, through its snapshots. A faulty disk may stop only its own. */
-    void checkExits() {
-        if (plan.bugs().stream().noneMatch(Bug::isHarmful)) {
-            reportIf(
-                    Check.EXIT,
-                    hosts.all().stream()
-                            .filter(node -> !hosts.disk(node).hasErred())
-                            .flatMap(node -> hosts.exitsOf(node).stream())
-                            .filter(exit -> !exit.contains("removed")) // a node that has been replaced refuses to start
-                            .findFirst());
-        }
-    }
 }

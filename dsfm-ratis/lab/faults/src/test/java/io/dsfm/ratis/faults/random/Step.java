@@ -2,6 +2,7 @@ package io.dsfm.ratis.faults.random;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,9 @@ record Step(
         VARIANT,
         MACHINE,
         DISK,
-        OPERATOR;
+        OPERATOR,
+        /** Nothing is broken, but something is slow, large, far away or nearly full. */
+        CONDITION;
 
         List<Action> actions() {
             return Stream.of(Action.values())
@@ -48,6 +51,8 @@ record Step(
         HUNG_DISK(Family.DISK),
         FULL_DISK(Family.DISK),
         FAILED_FSYNC(Family.DISK),
+        /** The next read fails, and the data stays intact. */
+        FAILED_READ(Family.DISK),
         FLIPPED_BIT(Family.DISK),
         /** The node is killed, and starts again without any data. */
         LOST_DISK(Family.DISK),
@@ -58,12 +63,37 @@ record Step(
         ROLLBACK(Family.OPERATOR),
         BACKUP(Family.OPERATOR),
         SKIP(Family.OPERATOR),
-        SETTLE(Family.OPERATOR);
+        SETTLE(Family.OPERATOR),
+
+        OVERLOAD(2, 10, "times the capacity"),
+        BULK_CLIENT(20, 500, "inputs in flight"),
+        SLOW_SNAPSHOTS(1_000, 3_000, "ms for each snapshot and restore"),
+        /** One node's heap fills up. */
+        LEAK(50, 200, "inputs until the heap is full"),
+        SLOW_FSYNC(50, 1_000, "ms for each fsync"),
+        FSYNC_SPIKES(200, 1_000, "ms for some fsyncs"),
+        LITTLE_SPACE(20, 1_000, "MiB free"),
+        LONG_LINKS(2, 40, "ms each way");
 
         final Family family;
+        private final int least;
+        private final int most;
+        private final String unit;
 
         Action(Family family) {
+            this(family, 0, 0, "");
+        }
+
+        /** A condition, with the range of its {@linkplain Step#amount amount}. */
+        Action(int least, int most, String unit) {
+            this(Family.CONDITION, least, most, unit);
+        }
+
+        Action(Family family, int least, int most, String unit) {
             this.family = family;
+            this.least = least;
+            this.most = most;
+            this.unit = unit;
         }
 
         /** Whether it destroys data that the node has fsynced. */
@@ -78,11 +108,24 @@ record Step(
         ALL
     }
 
-    /** The time of the step that strikes as soon as the group serves again after the schedule, and is permanent. */
+    /** The time of the steps that begin as soon as the group serves again after the schedule. Such a fault is permanent. */
     static final long ON_RECOVERY = Long.MAX_VALUE;
+
+    /** The time of a condition. */
+    static final long FROM_START = -1;
 
     static String name(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** How severe a condition is. The distribution is log-uniform, so mild ones are as likely as harsh ones. */
+    int amount() {
+        double exponent = new SplittableRandom(dice).nextDouble();
+        return (int) Math.round(action.least * Math.pow((double) action.most / action.least, exponent));
+    }
+
+    boolean isInSchedule() {
+        return atMillis != FROM_START && atMillis != ON_RECOVERY;
     }
 
     String kind() {
@@ -92,8 +135,11 @@ record Step(
     @Override
     public String toString() {
         String what = bug == null ? name(action) + " " + name(target) : bug.toString();
+        if (atMillis == FROM_START) {
+            return "#" + number + " from the start: " + what + ", " + amount() + " " + action.unit;
+        }
         if (atMillis == ON_RECOVERY) {
-            return "#" + number + " on recovery: " + what + ", permanently";
+            return "#" + number + " on recovery: " + what + (action.family == Family.OPERATOR ? "" : ", permanently");
         }
         return "#" + number + " at " + atMillis + " ms: " + what
                 + (lastsMillis > 0 ? " for " + lastsMillis + " ms" : "");

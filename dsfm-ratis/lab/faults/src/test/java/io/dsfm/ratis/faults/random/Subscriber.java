@@ -22,8 +22,12 @@ final class Subscriber implements AutoCloseable {
 
     private static final Duration POLL = Duration.ofMillis(200);
 
+    private static final Duration SLOW_RESULT = Duration.ofMillis(12);
+    private static final int SMALL_WINDOW_BYTES = 1 << 10;
+
     private final String name;
     private final Results results;
+    private volatile boolean isSlow;
     private volatile boolean isClosed;
     private volatile long first = Long.MAX_VALUE;
     private volatile long last;
@@ -35,9 +39,11 @@ final class Subscriber implements AutoCloseable {
             Hosts hosts,
             List<String> nodes,
             ResultFilter filter,
+            boolean startsSlowly,
             Results results,
             Consumer<StreamResult> check) {
         this.name = name;
+        this.isSlow = startsSlowly;
         this.results = results;
         List<String> order = new ArrayList<>(nodes);
         Threads.start(() -> {
@@ -46,6 +52,9 @@ final class Subscriber implements AutoCloseable {
                         .from(StreamOptions.OLDEST)
                         .filter(filter)
                         .build();
+                if (startsSlowly) {
+                    options = options.withWindowBytes(SMALL_WINDOW_BYTES);
+                }
                 follow(ResultStream.open(options, noting(hosts.transport(Clients.ENDPOINT))), filter.isAll(), check);
                 Collections.rotate(
                         order, -1); // the first node may be cut off, and have only results that lead to a gap
@@ -54,9 +63,15 @@ final class Subscriber implements AutoCloseable {
         });
     }
 
-    static Subscriber ofAll(String name, Hosts hosts, List<String> nodes, Results results) {
+    static Subscriber ofAll(String name, Hosts hosts, List<String> nodes, boolean startsSlowly, Results results) {
         return new Subscriber(
-                name, hosts, nodes, ResultFilter.ALL, results, result -> results.onStreamed(result, name));
+                name,
+                hosts,
+                nodes,
+                ResultFilter.ALL,
+                startsSlowly,
+                results,
+                result -> results.onStreamed(result, name));
     }
 
     /** Notes the node of each connection, because a stream does not say which one it reads from. */
@@ -88,12 +103,20 @@ final class Subscriber implements AutoCloseable {
                 before = result.sequence();
                 first = Math.min(first, before);
                 last = before;
+                if (isSlow) {
+                    Patience.pace(SLOW_RESULT);
+                }
             }
         } catch (StreamEndedException e) {
             lastFailure = e.getMessage();
         } catch (InterruptedException | RuntimeException e) {
             results.onBroken(name + " failed: " + e);
         }
+    }
+
+    /** Reads at full speed from now on, but keeps its window. */
+    void hurry() {
+        isSlow = false;
     }
 
     long first() {

@@ -12,6 +12,16 @@ record Violation(Check check, String detail) {
         CORRECT_RESULT,
         /** A backup cannot be restored. */
         BACKUP,
+        /** A node has become the leader before it had executed a released result. */
+        LEADER_BEHIND,
+        /** A term has two leaders, or a node has voted twice, or for a log that lacks a committed entry of its own. */
+        VOTE,
+        /** Two nodes count different voters at one index. */
+        VOTERS,
+        /** A reply, an answer or a stream has shown an input that is not on a majority's disks. */
+        DURABILITY,
+        /** A condition's promise of progress does not hold. */
+        CONDITION,
         /** A new client gets no results. */
         PROGRESS,
         /** A subscriber with the addresses of all nodes gets no results. */
@@ -26,12 +36,29 @@ record Violation(Check check, String detail) {
         FALSE_READY,
         /** A group of correct variants has halted. */
         FALSE_HALT,
+        /** A healthy node cannot lead, or fires no timer while it does. */
+        ROTATION,
         /** A node has exited without a fault in its disk or its variants. */
         EXIT,
+        /** Nothing explains a quarantine, a rebuild or a repair. */
+        REPAIR,
+        /** Nothing explains an election. */
+        ELECTION,
+        /** Nothing explains a failed request. */
+        FAILED_REQUEST,
         /** A graceful shutdown does not end. */
         SHUTDOWN,
         /** The test itself has failed. */
         TEST
+    }
+
+    /** Whether a hiccup of the machine could be the cause, so that it counts only if a second run shows it too. */
+    boolean needsConfirmation() {
+        return switch (check) {
+            case ELECTION, FAILED_REQUEST, CONDITION -> true;
+            case REPAIR -> mentions("reason=STALLED");
+            default -> false;
+        };
     }
 
     boolean mentions(String regex) {

@@ -21,12 +21,16 @@ final class CallPatcher implements ClassFileTransformer {
 
     private static final String AGENT_PACKAGE = "io/dsfm/ratis/harness/agent/";
     private static final String CHANNELS = "java/nio/channels/";
+    private static final String USABLE_SPACE = "getUsableSpace";
     private static final Set<String> REDIRECTED = Set.of(
             CHANNELS
                     + "FileChannel.open(Ljava/nio/file/Path;[Ljava/nio/file/OpenOption;)Ljava/nio/channels/FileChannel;",
             CHANNELS + "FileChannel.write(Ljava/nio/ByteBuffer;)I",
             CHANNELS + "FileChannel.write(Ljava/nio/ByteBuffer;J)I",
+            CHANNELS + "FileChannel.read(Ljava/nio/ByteBuffer;)I",
+            CHANNELS + "FileChannel.read(Ljava/nio/ByteBuffer;J)I",
             CHANNELS + "FileChannel.force(Z)V",
+            "java/io/File." + USABLE_SPACE + "()J",
             CHANNELS + "Channels.newOutputStream(Ljava/nio/channels/WritableByteChannel;)Ljava/io/OutputStream;");
 
     @Override
@@ -44,9 +48,10 @@ final class CallPatcher implements ClassFileTransformer {
         return isTarget ? patch(classFile) : null;
     }
 
-    /** Returns the patched class, or null if the class does not use NIO channels. */
+    /** Returns the patched class, or null if the class neither uses NIO channels nor asks for free space. */
     byte @Nullable [] patch(byte[] classFile) {
-        if (!new String(classFile, StandardCharsets.ISO_8859_1).contains(CHANNELS)) {
+        String text = new String(classFile, StandardCharsets.ISO_8859_1);
+        if (!text.contains(CHANNELS) && !text.contains(USABLE_SPACE)) {
             return null; // parsing every class would slow down node startup
         }
         ClassReader reader = new ClassReader(classFile);

@@ -2,6 +2,7 @@ package io.dsfm.ratis.harness.agent;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -30,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SyncJournal {
 
-    private record OpenFile(long inode, SimulatedDisk disk) {}
+    private record OpenFile(Path path, long inode, SimulatedDisk disk) {}
 
     private static final Map<FileChannel, OpenFile> FILES = Collections.synchronizedMap(new WeakHashMap<>());
     private static final Map<Path, SimulatedDisk> MOUNTS = new ConcurrentHashMap<>();
     private static final SimulatedDisk OF_PROCESS = new ProcessDisk();
-    private static final OpenFile UNKNOWN = new OpenFile(-1, OF_PROCESS);
+    private static final OpenFile UNKNOWN = new OpenFile(Path.of(""), -1, OF_PROCESS);
 
     private static volatile @Nullable FileChannel journal;
 
@@ -74,7 +75,7 @@ public final class SyncJournal {
             return channel; // it is unlinked already, as with DELETE_ON_CLOSE
         }
         SimulatedDisk disk = diskOf(path);
-        FILES.put(channel, new OpenFile(inode, disk));
+        FILES.put(channel, new OpenFile(path, inode, disk));
         if (isNew) {
             // Inode numbers are reused, so earlier records may refer to a deleted file.
             disk.onSynced(inode, 0, 0);
@@ -122,7 +123,23 @@ public final class SyncJournal {
         long position = channel.position();
         channel.force(withMetadata);
         // Position 0 means that only positional writes were used, so the whole file is durable.
-        file.disk().onSynced(file.inode(), position == 0 ? size : position, size);
+        long durable = position == 0 ? size : position;
+        file.disk().onSynced(file.inode(), durable, size);
+        file.disk().afterForce(file.path(), durable);
+    }
+
+    public static int read(FileChannel channel, ByteBuffer bytes) throws IOException {
+        FILES.getOrDefault(channel, UNKNOWN).disk().beforeRead();
+        return channel.read(bytes);
+    }
+
+    public static int read(FileChannel channel, ByteBuffer bytes, long position) throws IOException {
+        FILES.getOrDefault(channel, UNKNOWN).disk().beforeRead();
+        return channel.read(bytes, position);
+    }
+
+    public static long getUsableSpace(File file) {
+        return diskOf(file.toPath()).usableBytes(file.getUsableSpace());
     }
 
     /** Takes its faults from the control file, and writes the journal. */
