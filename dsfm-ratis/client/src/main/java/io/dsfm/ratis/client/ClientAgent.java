@@ -36,6 +36,7 @@ final class ClientAgent implements NodeLink.Listener {
     private final Backoff pause = new Backoff(LONGEST_PAUSE_NANOS);
     private final LeaderWatch watch = new LeaderWatch();
     private final PendingOpenTracker openings;
+    private final DirectProbe direct;
     private final Alarm alarm;
     /** The link that requests are sent on; null while no leader is known. */
     private @Nullable NodeLink leader;
@@ -76,6 +77,18 @@ final class ClientAgent implements NodeLink.Listener {
         openings = new PendingOpenTracker(RandomId.of(options) != null);
         alarm = new Alarm(eventLoop, this::onTimer);
         routes = new Routes(options.addresses());
+        direct = new DirectProbe(
+                routes,
+                (route, scratch, listener) -> new NodeLink(
+                        transport,
+                        eventLoop,
+                        route,
+                        scratch,
+                        options.group(),
+                        options.tls(),
+                        null,
+                        listener,
+                        ClientClock.nanos()));
         pin = new GroupPin(options.groupId());
         search = new LeaderSearch(options.addresses(), address -> open(address, options));
     }
@@ -116,6 +129,7 @@ final class ClientAgent implements NodeLink.Listener {
         queries.close(reason, why);
         openings.complete(session, ClientClock.nanos(), state());
         search.close();
+        direct.close();
         alarm.cancel();
     }
 
@@ -173,6 +187,7 @@ final class ClientAgent implements NodeLink.Listener {
         session.close();
         queries.close(RefusedException.Reason.CLOSED, "client is closed");
         openings.close();
+        direct.close();
         alarm.cancel();
         Runnable end = () -> {
             search.close();
@@ -213,13 +228,18 @@ final class ClientAgent implements NodeLink.Listener {
                     onProgress(link);
                 }
             }
+            case PONG -> {
+                if (frame.getPong().getReceiving()) {
+                    onArriving(link);
+                }
+            }
             case INPUT_TIMING -> session.onTiming(frame.getInputTiming());
             case ANSWER -> {
                 onProgress(link);
                 queries.onAnswer(frame.getAnswer());
             }
             default -> {
-                // A pong or an unsolicited frame only shows that the node is alive.
+                // Any other frame only shows that the node is alive.
             }
         }
         onAlive(link);
@@ -232,7 +252,7 @@ final class ClientAgent implements NodeLink.Listener {
         }
         if (link == source) {
             onProgress(link);
-            session.onOutcomes(outcomes);
+            session.onOutcomes(outcomes, link.heardNanos());
         }
         onAlive(link);
     }
@@ -240,6 +260,13 @@ final class ClientAgent implements NodeLink.Listener {
     private void onAlive(NodeLink link) {
         if (link == leader && search.isSearching()) {
             search.stop(link);
+        }
+    }
+
+    @Override
+    public void onArriving(NodeLink link) {
+        if (link == leader) {
+            watch.onProgress(link.heardNanos());
         }
     }
 
@@ -363,7 +390,7 @@ final class ClientAgent implements NodeLink.Listener {
         long now = ClientClock.nanos();
         Verdict verdict;
         if (refusal.getRequestNumber() != 0) {
-            verdict = session.onRefused(refusal);
+            verdict = session.onRefused(refusal, now);
         } else if (session.opened() == null
                 && refusal.getCorrelationId() == session.opening().getCorrelationId()) {
             verdict = onOpeningRefused(refusal);
@@ -409,6 +436,7 @@ final class ClientAgent implements NodeLink.Listener {
         long now = ClientClock.nanos();
         expire(now);
         if (leader != null) {
+            direct.onTimer(leader, now);
             watch(leader, now);
         }
         search.onTimer(now);
@@ -464,12 +492,14 @@ final class ClientAgent implements NodeLink.Listener {
             written = true;
         }
         while (link.isWritable() && session.loss() == null) {
-            SubmitFrame batch = session.nextBatch();
+            SubmitFrame batch = session.nextBatch(nowNanos);
             if (batch == null) {
                 break;
             }
             link.send(batch);
-            submittedNanos = nowNanos;
+            if (!session.isOverloaded(nowNanos)) { // a refused request does not renew the session
+                submittedNanos = nowNanos;
+            }
             written = true;
         }
         while (link.isWritable()) {
@@ -504,9 +534,13 @@ final class ClientAgent implements NodeLink.Listener {
         if (pausedUntilNanos > nowNanos) {
             due = Math.min(due, pausedUntilNanos);
         }
+        if (session.pausedUntilNanos() > nowNanos) {
+            due = Math.min(due, session.pausedUntilNanos());
+        }
         NodeLink link = leader;
         if (link != null) {
             due = Math.min(due, watch.dueNanos(link, search.isSearching()));
+            due = Math.min(due, direct.dueNanos(link));
             SessionOpened opened = session.opened();
             if (opened != null && session.loss() == null) {
                 due = Math.min(due, keepAliveNanos(opened));

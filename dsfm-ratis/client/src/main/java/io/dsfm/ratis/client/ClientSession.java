@@ -32,6 +32,8 @@ final class ClientSession {
     private static final String NO_KEYS =
             "the leader runs an earlier version of dsfm that does not support idempotency keys: upgrade it first";
 
+    private static final String TOO_LATE = "the group is overloaded, and cannot answer before the deadline";
+
     /** What the client must do after a refusal. */
     enum Verdict {
         /** Keep sending. */
@@ -47,6 +49,7 @@ final class ClientSession {
     private final int window;
     private final SubmitQueue queue;
     private final SubmitFrame batch;
+    private final CongestionWindow congestion = new CongestionWindow();
     /** Requests that are not numbered yet, in submission order. */
     private final ArrayDeque<Request> waiting = new ArrayDeque<>();
 
@@ -160,20 +163,30 @@ final class ClientSession {
      * before the next call to this session.
      */
     @Nullable
-    SubmitFrame nextBatch() {
+    SubmitFrame nextBatch(long nowNanos) {
         RequestWindow numbers = numbered;
-        if (numbers == null || opened == null) {
+        if (numbers == null || opened == null || nowNanos < congestion.pausedUntilNanos()) {
             return null;
         }
         batch.reset(opened.getSessionId(), numbers.acknowledgedThrough());
         while (true) {
             Request request = numbers.toSend();
+            boolean isNew = request == null || (!request.hasFailed() && !request.mayBeExecuted());
+            if (isNew && !congestion.admits(numbers.beforeCursor())) {
+                break;
+            }
             if (request == null) {
                 if (waiting.isEmpty() || !numbers.hasRoom()) {
                     break;
                 }
-                numbers.add(waiting.remove());
+                Request next = waiting.remove();
+                if (!giveUpIfLate(next, nowNanos)) {
+                    numbers.add(next);
+                }
                 continue;
+            }
+            if (isNew) {
+                giveUpIfLate(request, nowNanos);
             }
             if (isTooLong(request)) { // it was added before this leader was known
                 fail(request, request.failure(RefusedException.Reason.TOO_LARGE, tooLong(request)));
@@ -187,9 +200,29 @@ final class ClientSession {
                 break;
             }
             request.isSkipSent = request.hasFailed();
+            request.sentNanos = nowNanos;
             numbers.onSent(request);
         }
         return batch.isEmpty() ? null : batch;
+    }
+
+    /** Otherwise an overloaded group would spend its capacity on the oldest requests, whose results come too late. */
+    private boolean giveUpIfLate(Request request, long nowNanos) {
+        boolean isLate = congestion.isTooLate(request.deadlineNanos, nowNanos);
+        if (isLate) {
+            fail(request, FailureCode.NOT_SERVED.mark(request.failure(RefusedException.Reason.DEADLINE, TOO_LATE)));
+        }
+        return isLate;
+    }
+
+    /** Whether the leader has lately refused requests because of overload. */
+    boolean isOverloaded(long nowNanos) {
+        return congestion.isOverloaded(nowNanos);
+    }
+
+    /** Until when an overload holds requests back. */
+    long pausedUntilNanos() {
+        return congestion.pausedUntilNanos();
     }
 
     void onTiming(InputTiming timing) {
@@ -199,13 +232,13 @@ final class ClientSession {
         }
     }
 
-    void onOutcomes(OutcomeReader outcomes) {
+    void onOutcomes(OutcomeReader outcomes, long nowNanos) {
         while (outcomes.next()) {
-            onOutcome(outcomes);
+            onOutcome(outcomes, nowNanos);
         }
     }
 
-    private void onOutcome(OutcomeReader outcome) {
+    private void onOutcome(OutcomeReader outcome, long nowNanos) {
         RequestWindow numbers = numbered;
         if (numbers == null || !isOfThisSession(outcome) || loss != null) {
             return;
@@ -214,7 +247,13 @@ final class ClientSession {
             case OUT_OF_ORDER -> onOutOfOrder(numbers, outcome);
             case SESSION_EXPIRED -> lose("session expired");
             case SESSION_SUPERSEDED -> lose("session was taken over by another process: clientId=" + clientId);
-            default -> onResult(numbers, outcome);
+            default -> {
+                Request request = numbers.get(outcome.requestNumber());
+                if (request != null) {
+                    congestion.onOutcome(nowNanos - request.sentNanos);
+                }
+                onResult(numbers, outcome);
+            }
         }
     }
 
@@ -309,10 +348,14 @@ final class ClientSession {
     }
 
     /** Handles a request that was sent but did not enter the log. */
-    Verdict onRefused(Refusal refusal) {
+    Verdict onRefused(Refusal refusal, long nowNanos) {
         RequestWindow numbers = numbered;
         long number = refusal.getRequestNumber();
         if (numbers == null || refusal.getClientId() != clientId || !numbers.onRefused(number)) {
+            return Verdict.CONTINUE;
+        }
+        if (refusal.getLagNanos() > 0) {
+            congestion.onOverload(numbers.beforeCursor(), refusal.getLagNanos(), nowNanos);
             return Verdict.CONTINUE;
         }
         if (refusal.getHeapFull()) {

@@ -59,6 +59,9 @@ final class NodeLink {
         /** The node sent a batch of outcomes. The reader is valid only during the call. */
         default void onOutcomes(NodeLink link, OutcomeReader outcomes) {}
 
+        /** More of a frame has arrived, but not all of it. */
+        default void onArriving(NodeLink link) {}
+
         /** All frames received so far have been delivered. */
         default void onReadComplete(NodeLink link) {}
 
@@ -74,6 +77,7 @@ final class NodeLink {
     private final @Nullable LinkToken token;
     private final String group;
     private final Listener listener;
+    private final FrameDecoder decoder = new FrameDecoder(NodeFrame.parser(), WireProtocol.NODE_FRAME_BYTES);
     private final Channel channel;
     private @Nullable Welcome welcome;
     /** Whether the node at the other end of the socket has opened the route's tunnel. */
@@ -86,7 +90,7 @@ final class NodeLink {
     private volatile Goodbye goodbye = Goodbye.getDefaultInstance();
     private boolean closed;
     private long askedNanos;
-    /** When the last frame arrived. */
+    /** When the last frame, or a part of one, arrived. */
     private long heardNanos;
 
     NodeLink(
@@ -118,7 +122,6 @@ final class NodeLink {
                         if (tls != null) {
                             ch.pipeline().addLast(tls.connecting(ch.alloc(), dial, route.advertised()));
                         }
-                        FrameDecoder decoder = new FrameDecoder(NodeFrame.parser(), WireProtocol.NODE_FRAME_BYTES);
                         decoder.shortcut(NodeLink.this::tryReadOutcomes);
                         ch.pipeline().addLast(DECODER, decoder).addLast(FrameEncoder.INSTANCE, new FrameAdapter());
                     }
@@ -393,6 +396,10 @@ final class NodeLink {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext context) {
+            if (isOpen() && decoder.partialFrame() > 0) {
+                onHeard();
+                listener.onArriving(NodeLink.this);
+            }
             if (!closed) {
                 listener.onReadComplete(NodeLink.this);
             }

@@ -43,6 +43,9 @@ final class Request extends CompletableFuture<Result> {
     /** Orders the latest transmission of this request among all transmissions of this client. */
     long sendStamp;
 
+    /** When it was last sent. */
+    long sentNanos;
+
     /** The number of transmissions. */
     int sent;
 

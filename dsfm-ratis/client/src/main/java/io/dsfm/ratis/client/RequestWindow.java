@@ -77,6 +77,11 @@ final class RequestWindow {
         return null;
     }
 
+    /** How many numbers from the lowest unsettled one on precede the next that is sent. */
+    long beforeCursor() {
+        return cursor - lowest;
+    }
+
     /** Marks the request returned by {@link #toSend} as sent. */
     void onSent(Request request) {
         if (request.requestNumber != cursor) {

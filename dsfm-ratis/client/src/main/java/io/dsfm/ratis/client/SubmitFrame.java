@@ -104,6 +104,7 @@ final class SubmitFrame {
                 + textBytes(Submit.IDEMPOTENCY_KEY_FIELD_NUMBER, request.key)
                 + textBytes(Submit.KEY_OWNER_FIELD_NUMBER, request.caller)
                 + numberBytes(Submit.TIMED_FIELD_NUMBER, request.timings == null ? 0 : 1)
+                + numberBytes(Submit.RESENT_FIELD_NUMBER, request.mayBeInLog ? 1 : 0)
                 + textBytes(Submit.VOUCHER_FIELD_NUMBER, request.voucher);
     }
 
@@ -123,6 +124,7 @@ final class SubmitFrame {
             writeText(out, Submit.IDEMPOTENCY_KEY_FIELD_NUMBER, request.key);
             writeText(out, Submit.KEY_OWNER_FIELD_NUMBER, request.caller);
             writeNumber(out, Submit.TIMED_FIELD_NUMBER, request.timings == null ? 0 : 1);
+            writeNumber(out, Submit.RESENT_FIELD_NUMBER, request.mayBeInLog ? 1 : 0);
             writeText(out, Submit.VOUCHER_FIELD_NUMBER, request.voucher);
         }
     }

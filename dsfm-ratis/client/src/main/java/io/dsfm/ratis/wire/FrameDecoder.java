@@ -33,6 +33,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     private int limitBytes;
 
     private boolean discarding;
+    private long frames;
 
     /** Accepts frames of up to {@code limitBytes}, excluding the length prefix. */
     public FrameDecoder(Parser<? extends MessageLite> parser, int limitBytes) {
@@ -48,6 +49,11 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     /** Offers each further frame to {@code reader} before parsing it. */
     public void shortcut(Shortcut reader) {
         shortcut = reader;
+    }
+
+    /** Returns the number of the frame that has partly arrived, from 1, or 0 if there is none. */
+    public long partialFrame() {
+        return actualReadableBytes() > 0 ? frames + 1 : 0;
     }
 
     public void discardAll() {
@@ -71,6 +77,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         }
         int offset = in.readerIndex() + WireProtocol.LENGTH_BYTES;
         if (lengthBytes <= in.writerIndex() - offset) {
+            frames++;
             boolean isHandled = shortcut.tryRead(in, offset, (int) lengthBytes);
             in.readerIndex(offset + (int) lengthBytes);
             if (!isHandled) {

@@ -16,6 +16,7 @@ import io.dsfm.ratis.proto.SubmitBatch;
 import io.dsfm.ratis.proto.Welcome;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,75 @@ class ClientSessionTest {
 
     private final SubmitQueue queue = new SubmitQueue(4);
     private final ClientSession session = new ClientSession(CLIENT, CORRELATION, 4, queue);
+    private long nanos;
+
+    @Test
+    void sendsOnlyAsMuchAsAnOverloadedLeaderTakes() {
+        session.onOpened(opened(1));
+        IntStream.range(0, 4).forEach(i -> submit(Long.MAX_VALUE));
+        numbers();
+
+        session.onRefused(overload(2, 1_000), nanos);
+        session.onRefused(refusal(3, RefusalReason.PREDECESSOR_REFUSED), nanos);
+        session.onRefused(refusal(4, RefusalReason.PREDECESSOR_REFUSED), nanos);
+        nanos = session.pausedUntilNanos();
+
+        assertThat(numbers()).isEmpty();
+        onOutcome(outcome(1, OutcomeKind.EXECUTED));
+        assertThat(numbers()).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void givesUpWhatAnOverloadedLeaderWouldAnswerTooLate() {
+        long lagNanos = 100_000_000;
+        session.onOpened(opened(1));
+        Request refused = submit(lagNanos);
+        numbers();
+        session.onRefused(overload(1, lagNanos), nanos);
+        Request unsent = submit(lagNanos);
+        Request patient = submit(2 * lagNanos);
+        nanos = session.pausedUntilNanos();
+
+        assertThat(nextBatch().getRequestsList()).extracting(Submit::getSkip).containsExactly(true);
+        nanos += lagNanos / 4;
+        onOutcome(outcome(1, OutcomeKind.SKIPPED));
+
+        assertThat(numbers()).containsExactly(2L);
+        assertThat(reasonOf(refused)).isEqualTo(RefusedException.Reason.DEADLINE);
+        assertThat(failureOf(unsent)).hasMessageContaining("overloaded").hasMessageContaining("executed=no");
+        assertThat(patient).isNotDone();
+    }
+
+    @Test
+    void aQuickResultOutweighsTheLeadersEstimate() {
+        long deadlineNanos = 10_000_000_000L;
+        session.onOpened(opened(1));
+        submit(deadlineNanos);
+        Request refused = submit(deadlineNanos);
+        numbers();
+        session.onRefused(overload(2, 2 * deadlineNanos), nanos);
+        nanos = session.pausedUntilNanos();
+
+        onOutcome(outcome(1, OutcomeKind.EXECUTED));
+
+        assertThat(numbers()).containsExactly(2L);
+        assertThat(refused).isNotDone();
+    }
+
+    @Test
+    void neverHoldsBackOrGivesUpARequestThatMayBeInTheLog() {
+        session.onOpened(opened(1));
+        Request request = submit(100);
+        numbers();
+        session.restart();
+        numbers();
+
+        session.onRefused(overload(1, 1_000), nanos);
+        nanos = session.pausedUntilNanos();
+
+        assertThat(nextBatch().getRequestsList()).singleElement().matches(Submit::getResent);
+        assertThat(request).isNotDone();
+    }
 
     @Test
     void sendsNothingBeforeTheSessionIsOpen() {
@@ -214,7 +284,7 @@ class ClientSessionTest {
         numbers();
         session.expire(100, new ConnectionState("leader=n1", FailureCode.NONE));
 
-        session.onRefused(refusal(1, RefusalReason.INVALID));
+        session.onRefused(refusal(1, RefusalReason.INVALID), 0);
 
         assertThat(session.loss()).isNull();
         assertThat(nextBatch().getRequests(0).getSkip()).isTrue();
@@ -225,7 +295,7 @@ class ClientSessionTest {
         session.onOpened(opened(1));
         Request request = submit(100);
         numbers();
-        assertThat(session.onRefused(refusal(1, RefusalReason.BUSY))).isEqualTo(Verdict.WAIT);
+        assertThat(session.onRefused(refusal(1, RefusalReason.BUSY), 0)).isEqualTo(Verdict.WAIT);
 
         session.expire(100, new ConnectionState("leader=n1", FailureCode.NONE));
 
@@ -239,8 +309,8 @@ class ClientSessionTest {
         submit(100);
         numbers();
 
-        session.onRefused(refusal(1, RefusalReason.TOO_LARGE));
-        session.onRefused(refusal(2, RefusalReason.PREDECESSOR_REFUSED));
+        session.onRefused(refusal(1, RefusalReason.TOO_LARGE), 0);
+        session.onRefused(refusal(2, RefusalReason.PREDECESSOR_REFUSED), 0);
 
         assertThatThrownBy(request::join)
                 .hasCauseInstanceOf(RefusedException.class)
@@ -269,8 +339,8 @@ class ClientSessionTest {
         submit(100);
         numbers();
 
-        assertThat(session.onRefused(refusal(1, RefusalReason.NOT_LEADER))).isEqualTo(Verdict.FIND_LEADER);
-        assertThat(session.onRefused(refusal(1, RefusalReason.NOT_LEADER))).isEqualTo(Verdict.CONTINUE);
+        assertThat(session.onRefused(refusal(1, RefusalReason.NOT_LEADER), 0)).isEqualTo(Verdict.FIND_LEADER);
+        assertThat(session.onRefused(refusal(1, RefusalReason.NOT_LEADER), 0)).isEqualTo(Verdict.CONTINUE);
     }
 
     @Test
@@ -389,10 +459,10 @@ class ClientSessionTest {
         session.onOpened(opened(1));
         submit(100);
         numbers();
-        session.onRefused(refusal(1, RefusalReason.INVALID));
+        session.onRefused(refusal(1, RefusalReason.INVALID), 0);
         numbers();
 
-        session.onRefused(refusal(1, RefusalReason.INVALID));
+        session.onRefused(refusal(1, RefusalReason.INVALID), 0);
 
         assertThat(session.loss().what()).contains("number cannot be skipped");
     }
@@ -404,7 +474,7 @@ class ClientSessionTest {
         numbers();
 
         session.onRefused(
-                refusal(1, RefusalReason.BUSY).toBuilder().setHeapFull(true).build());
+                refusal(1, RefusalReason.BUSY).toBuilder().setHeapFull(true).build(), 0);
 
         assertThat(reasonOf(request)).isEqualTo(RefusedException.Reason.HEAP_FULL);
         assertThat(nextBatch().getRequests(0).getSkip()).isTrue();
@@ -420,10 +490,12 @@ class ClientSessionTest {
         numbers();
 
         session.onRefused(
-                refusal(1, RefusalReason.BUSY).toBuilder().setHeapFull(true).build());
-        session.onRefused(refusal(2, RefusalReason.PREDECESSOR_REFUSED).toBuilder()
-                .setHeapFull(true)
-                .build());
+                refusal(1, RefusalReason.BUSY).toBuilder().setHeapFull(true).build(), 0);
+        session.onRefused(
+                refusal(2, RefusalReason.PREDECESSOR_REFUSED).toBuilder()
+                        .setHeapFull(true)
+                        .build(),
+                0);
 
         assertThat(lost).isNotDone();
         assertThat(nextBatch().getRequestsList()).hasSize(2).allMatch(Submit::getSkip);
@@ -459,11 +531,11 @@ class ClientSessionTest {
 
     private void onOutcome(Outcome outcome) {
         session.onOutcomes(
-                OutcomeReader.of(OutcomeBatch.newBuilder().addOutcomes(outcome).build()));
+                OutcomeReader.of(OutcomeBatch.newBuilder().addOutcomes(outcome).build()), nanos);
     }
 
     private @Nullable SubmitBatch nextBatch() {
-        SubmitFrame batch = session.nextBatch();
+        SubmitFrame batch = session.nextBatch(nanos);
         return batch == null ? null : Frames.parse(batch);
     }
 
@@ -503,6 +575,12 @@ class ClientSessionTest {
                 .setClientId(CLIENT)
                 .setRequestNumber(number)
                 .setReason(reason)
+                .build();
+    }
+
+    private static Refusal overload(long number, long lagNanos) {
+        return refusal(number, RefusalReason.BUSY).toBuilder()
+                .setLagNanos(lagNanos)
                 .build();
     }
 

@@ -85,6 +85,7 @@ class SubmitFrameTest {
         SubmitBatch.Builder batch = SubmitBatch.newBuilder();
         for (int left = random.nextInt(5); left >= 0; left--) {
             Request request = request(random);
+            request.mayBeInLog = random.nextBoolean();
             assertThat(frame.tryAdd(request)).isTrue();
             Submit.Builder submit = batch.addRequestsBuilder()
                     .setClientId(clientId)
@@ -97,6 +98,7 @@ class SubmitFrameTest {
                 submit.setInput(ByteString.copyFrom(request.input))
                         .setIdempotencyKey(request.key)
                         .setKeyOwner(request.caller)
+                        .setResent(request.mayBeInLog)
                         .setTimed(request.timings != null)
                         .setVoucher(request.voucher);
             }

@@ -289,6 +289,11 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
+    public Refusal refusalOfInput() {
+        return requestParts.inputPath().refusal();
+    }
+
+    @Override
     public @Nullable Refusal openSession(OpenSession request, OutcomeSink sink) {
         return sessions.openSession(request, sink);
     }

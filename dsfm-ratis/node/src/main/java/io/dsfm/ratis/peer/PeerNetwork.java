@@ -80,6 +80,11 @@ public interface PeerNetwork extends AutoCloseable {
         return ask(node, message, body.toArray());
     }
 
+    /** Sends a small request that should overtake bulk data, and so may arrive before earlier ones. */
+    default CompletableFuture<byte[]> askUrgently(String node, PeerMessage message, PeerBody body) {
+        return ask(node, message, body);
+    }
+
     /**
      * Sends a one-way message over the link to the node or, failing that, over the link from it. The latter reaches a
      * member that this node does not know about yet.

@@ -42,6 +42,9 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     /** The last part in this many of all connections is reserved for callers that hold less than that part. */
     private static final int RESERVE_DIVISOR = 10;
 
+    /** A third of the time for which a client waits for a pong. */
+    private static final long SLOW_FRAME_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final Channel channel;
     private final FrameDecoder decoder;
     private final GatewayContext gateway;
@@ -53,6 +56,10 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     private final CallGuard calls;
     private final ConnectionToken token;
     private final SubmitReader submits = new SubmitReader();
+    /** The frame that had partly arrived at the last read, and when that was first seen or last reported. */
+    private long partialFrame;
+
+    private long partialNanos;
     private boolean handshakeDone;
     /** Whether the client has asked for a tunnel. This node then serves no requests on the connection. */
     private boolean isTunnelRequested;
@@ -150,7 +157,23 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         requests.onReadComplete();
+        reportSlowFrame();
         context.flush();
+    }
+
+    /** Keeps a client on a slow link from giving up on this node while it sends a large request. */
+    private void reportSlowFrame() {
+        long partial = handshakeDone ? decoder.partialFrame() : 0;
+        long nowNanos = partial == 0 ? 0 : System.nanoTime();
+        if (partial != partialFrame) {
+            partialFrame = partial;
+            partialNanos = nowNanos;
+        } else if (partial != 0 && nowNanos - partialNanos >= SLOW_FRAME_NANOS) {
+            partialNanos = nowNanos;
+            publisher.send(NodeFrame.newBuilder()
+                    .setPong(Pong.newBuilder().setReceiving(true))
+                    .build());
+        }
     }
 
     @Override

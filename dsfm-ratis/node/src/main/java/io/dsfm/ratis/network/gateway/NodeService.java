@@ -127,6 +127,11 @@ public interface NodeService {
     /** Returns why {@link #submit} refused a request. */
     Refusal refusal();
 
+    /** Explains why {@link #submit} has not taken a request. */
+    default Refusal refusalOfInput() {
+        return refusal();
+    }
+
     /**
      * Opens a session through the log and attaches the sink to that session. The response is
      * {@link OutcomeSink#onSessionOpened}.

@@ -195,7 +195,7 @@ final class RequestAdapter {
                 for (int i = 0; i < taken; i++) {
                     refused.next();
                 }
-                gate.refuse(refused, node.refusal(), this::refuse);
+                gate.refuse(refused, node.refusalOfInput(), this::refuse);
             }
         } finally {
             batch.clear();

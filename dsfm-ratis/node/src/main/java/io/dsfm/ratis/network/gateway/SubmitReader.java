@@ -43,7 +43,8 @@ public final class SubmitReader {
             | 1 << Submit.ACKNOWLEDGED_THROUGH_FIELD_NUMBER
             | 1 << Submit.SKIP_FIELD_NUMBER
             | 1 << Submit.RELEASE_FIELD_NUMBER
-            | 1 << Submit.TIMED_FIELD_NUMBER;
+            | 1 << Submit.TIMED_FIELD_NUMBER
+            | 1 << Submit.RESENT_FIELD_NUMBER;
 
     private final FieldReader fields = new FieldReader();
     /** A request's range includes its tag and length. Its fields' offsets are relative to it, so that it can be moved. */
@@ -226,6 +227,15 @@ public final class SubmitReader {
 
     public boolean skip() {
         return table.number(Submit.SKIP_FIELD_NUMBER) != 0;
+    }
+
+    /** Whether the request is neither a skip, nor a resend of one that may be in the log. */
+    public boolean isNewCall() {
+        return !skip() && !isResent();
+    }
+
+    boolean isResent() {
+        return table.number(Submit.RESENT_FIELD_NUMBER) != 0;
     }
 
     boolean isTimed() {

@@ -14,6 +14,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,9 @@ import org.slf4j.event.Level;
 final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
 
     private static final Logger LOG = LoggerFactory.getLogger(AcceptedPeer.class);
+
+    /** A peer probes an idle link every second. After this long, the connection is taken to be half-open. */
+    private static final int SILENT_SECONDS = 20;
 
     private final HelloCheck check;
     private final FeatureGate features;
@@ -75,6 +80,15 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof IdleStateEvent) {
+            context.close();
+        } else {
+            context.fireUserEventTriggered(event);
+        }
+    }
+
+    @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
         int kind = frame.readUnsignedByte();
         int code = frame.readUnsignedByte();
@@ -109,12 +123,15 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
         check.reportData(hello, receiver);
         check.require(hello);
         level = hello.featureLevel();
-        features.onHello(hello.from(), level, channel::isOpen);
+        if (!hello.isUrgent()) {
+            features.onHello(hello.from(), level, channel::isOpen);
+        }
         features.require(hello.from(), level);
         from = hello.from();
         // The peer sends nothing before WELCOME, so the old decoder has no buffered bytes.
         channel.pipeline().replace(HelloDecoder.class, "frames", Frame.decoder(Frame.LENGTH_MAX));
         channel.pipeline().addBefore("frames", "keepalive", new KeepAliveHandler());
+        channel.pipeline().addBefore("keepalive", null, new IdleStateHandler(SILENT_SECONDS, 0, 0));
         SendQueue back = new SendQueue(channel, level);
         out = back;
         back.sendTogether(() -> {

@@ -28,6 +28,7 @@ import java.io.UncheckedIOException;
  * @param claim how firmly its group claims the receiver
  * @param featureNumber the number of its {@link FeatureLevel}; {@link FeatureLevel#KEYS} reads this byte as a boolean
  * @param secret see {@link PeerNetwork#secret}; sent by nodes that support callers
+ * @param isUrgent whether the connection is one of the {@link UrgentLinks}; versions up to 1.2 take it for the first
  */
 record Hello(
         String group,
@@ -41,7 +42,8 @@ record Hello(
         ClientAddresses addresses,
         Claim claim,
         int featureNumber,
-        String secret) {
+        String secret,
+        boolean isUrgent) {
 
     /** An omitted value, which matches any other. */
     static final String UNKNOWN = "";
@@ -51,6 +53,36 @@ record Hello(
 
     private static final int MAGIC = 0x44534650; // "DSFP"
     private static final ProtocolRange VERSIONS = new ProtocolRange(1, 1);
+
+    /** The hello of a first connection. */
+    Hello(
+            String group,
+            String from,
+            String to,
+            String membersDigest,
+            String application,
+            int specificationVersion,
+            long identity,
+            boolean knowsChanges,
+            ClientAddresses addresses,
+            Claim claim,
+            int featureNumber,
+            String secret) {
+        this(
+                group,
+                from,
+                to,
+                membersDigest,
+                application,
+                specificationVersion,
+                identity,
+                knowsChanges,
+                addresses,
+                claim,
+                featureNumber,
+                secret,
+                false);
+    }
 
     /** The hello of a node that sends no {@link Introduction}. */
     Hello(String group, String from, String to, String membersDigest) {
@@ -71,6 +103,10 @@ record Hello(
 
     /** Completes a hello with what this node declares. */
     Hello with(Introduction self, ClientAddresses own, String ownSecret) {
+        return with(self, own, ownSecret, false);
+    }
+
+    Hello with(Introduction self, ClientAddresses own, String ownSecret, boolean isForUrgent) {
         return new Hello(
                 group,
                 from,
@@ -83,7 +119,8 @@ record Hello(
                 own,
                 self.claims().claimOn(to),
                 FeatureLevel.LATEST.number(),
-                ownSecret);
+                ownSecret,
+                isForUrgent);
     }
 
     byte[] encode() {
@@ -109,6 +146,9 @@ record Hello(
             out.writeByte(featureNumber);
             if (hasSecret(featureNumber)) {
                 out.writeUTF(secret);
+            }
+            if (isUrgent) {
+                out.writeBoolean(true);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -155,7 +195,8 @@ record Hello(
                 addresses,
                 claim,
                 featureNumber,
-                hasSecret(featureNumber) ? in.readUTF() : UNKNOWN);
+                hasSecret(featureNumber) ? in.readUTF() : UNKNOWN,
+                in.available() > 0 && in.readBoolean());
     }
 
     private static boolean hasSecret(int featureNumber) {

@@ -147,6 +147,16 @@ final class PeerLink {
         return out != null;
     }
 
+    /** Runs the action once the current connection has ended, or at once if there is none. */
+    void whenDown(Runnable action) {
+        SendQueue up = out;
+        if (up == null) {
+            action.run();
+        } else {
+            up.channel().closeFuture().addListener(closed -> action.run());
+        }
+    }
+
     /** Why the peer rejected the last handshake; empty if it did not. */
     String refusal() {
         return refusal;
@@ -246,7 +256,7 @@ final class PeerLink {
                         } else {
                             DirectWriter.addTo(connected);
                         }
-                        connected.pipeline().addLast(Frame.decoder(Frame.LENGTH_MAX), new Handler());
+                        connected.pipeline().addLast(new ArrivingReplies(requests::onHeard), new Handler());
                     }
                 })
                 .connect(target);

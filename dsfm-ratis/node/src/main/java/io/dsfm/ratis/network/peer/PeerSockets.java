@@ -54,12 +54,16 @@ public final class PeerSockets implements PeerNetwork {
     /** The same for a node that lists no other, and so has no other source of information. */
     private static final long LONE_CALLERS_MILLIS = 600;
 
+    /** A request of this size takes several round trips on a new or lossy connection. */
+    private static final int BULK_BYTES = 32 << 10;
+
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final String group;
     private final String self;
     private volatile String membersDigest;
     private final InetSocketAddress bind;
     private final Map<String, PeerLink> links = new ConcurrentSkipListMap<>();
+    private final UrgentLinks urgentLinks = new UrgentLinks();
     private final long answerTimeoutNanos;
     private final @Nullable NodeTls tls;
     private final EventLoopGroup eventLoops;
@@ -67,7 +71,7 @@ public final class PeerSockets implements PeerNetwork {
     private final FirstCallers firstCallers;
     private volatile @Nullable Channel server;
     /** Null until the links are started. */
-    private @Nullable PeerReceiver startedFor;
+    private volatile @Nullable PeerReceiver startedFor;
 
     private volatile Introduction introduction = Introduction.UNKNOWN;
     private final FeatureGate features =
@@ -117,7 +121,12 @@ public final class PeerSockets implements PeerNetwork {
     }
 
     private PeerLink link(String node, List<InetSocketAddress> addresses) {
-        Supplier<Hello> hello = () -> new Hello(group, self, node, membersDigest).with(introduction, own, secret);
+        return link(node, addresses, false);
+    }
+
+    private PeerLink link(String node, List<InetSocketAddress> addresses, boolean isUrgent) {
+        Supplier<Hello> hello =
+                () -> new Hello(group, self, node, membersDigest).with(introduction, own, secret, isUrgent);
         return new PeerLink(node, hello, features, addresses, eventLoops, answerTimeoutNanos, tls, warning);
     }
 
@@ -162,6 +171,9 @@ public final class PeerSockets implements PeerNetwork {
     }
 
     private void onWelcome(Hello hello, SendQueue peer) {
+        if (hello.isUrgent()) {
+            return;
+        }
         String from = hello.from();
         hellos.put(from, hello);
         secrets.put(from, hello.secret().getBytes(UTF_8));
@@ -270,10 +282,31 @@ public final class PeerSockets implements PeerNetwork {
     @Override
     public CompletableFuture<byte[]> ask(String node, PeerMessage message, PeerBody body) {
         PeerLink link = links.get(node);
-        return link == null
-                ? CompletableFuture.failedFuture(
-                        new PeerException("not a node of the group: node=" + node + ", accepted: " + links.keySet()))
-                : link.ask(message, body);
+        if (link == null) {
+            return CompletableFuture.failedFuture(
+                    new PeerException("not a node of the group: node=" + node + ", accepted: " + links.keySet()));
+        }
+        if (body.sizeBytes() >= BULK_BYTES) {
+            openUrgent(node, link);
+        }
+        return link.ask(message, body);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> askUrgently(String node, PeerMessage message, PeerBody body) {
+        PeerLink link = links.get(node);
+        PeerLink urgent = link == null ? null : urgentLinks.beside(link);
+        if (link != null && urgent == null && message == PeerMessage.APPEND_ENTRIES) {
+            openUrgent(node, link); // a heartbeat is due although entries are in flight
+        }
+        return urgent == null ? ask(node, message, body) : urgent.ask(message, body);
+    }
+
+    private void openUrgent(String node, PeerLink first) {
+        PeerReceiver receiver = startedFor;
+        if (receiver != null && first.isUp()) {
+            urgentLinks.open(first, () -> link(node, List.of(first.address()), true), receiver);
+        }
     }
 
     @Override

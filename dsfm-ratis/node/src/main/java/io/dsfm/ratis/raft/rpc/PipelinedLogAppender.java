@@ -1,6 +1,7 @@
 package io.dsfm.ratis.raft.rpc;
 
 import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.log.SegmentLog;
 import io.dsfm.ratis.raft.rpc.FollowerWindow.Sent;
@@ -518,7 +519,12 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         }
         commitNotifier.onSent(request.commitIndex());
         getFollower().updateLastRpcSendTime(entries == 0);
-        rpc.wiring().network().ask(node, PeerMessage.APPEND_ENTRIES, request).whenComplete((reply, failure) -> {
+        PeerNetwork network = rpc.wiring().network();
+        // Such a heartbeat names no previous entry, so it does not depend on the entries in flight.
+        CompletableFuture<byte[]> answer = entries == 0 && hasPendingDataRequests()
+                ? network.askUrgently(node, PeerMessage.APPEND_ENTRIES, request)
+                : network.ask(node, PeerMessage.APPEND_ENTRIES, request);
+        answer.whenComplete((reply, failure) -> {
             completions.add(new Completed(sent, reply, failure));
             drain();
         });

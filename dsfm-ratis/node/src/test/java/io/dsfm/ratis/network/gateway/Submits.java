@@ -46,6 +46,7 @@ public final class Submits {
                     .setAcknowledgedThrough(request.acknowledgedThrough())
                     .setInput(ByteString.copyFrom(input))
                     .setTimed(request.isTimed())
+                    .setResent(request.isResent())
                     .setSkip(request.skip())
                     .setReleaseValue(request.release())
                     .setIdempotencyKey(request.idempotencyKey())

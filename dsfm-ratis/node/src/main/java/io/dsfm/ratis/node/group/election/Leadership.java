@@ -40,6 +40,9 @@ public record Leadership(
         Supplier<@Nullable String> leaderId,
         NodeLifecycle lifecycle) {
 
+    /** The detail of a refusal by a leader that has no other reason. */
+    public static final String OVERLOADED = "too many pending requests";
+
     private static final long TRANSFER_TIMEOUT_MILLIS = 3_000;
     /** A transfer waits briefly for a target that is busy with a snapshot, since a small snapshot ends in moments. */
     private static final int BUSY_CHECKS = 25;
@@ -115,7 +118,7 @@ public record Leadership(
         if (isLeaseMissing()) {
             return busy(WaitReason.NO_QUORUM, "the leader's lease has expired: results are released only after commit");
         }
-        return refusal(RefusalReason.BUSY, "too many pending requests");
+        return refusal(RefusalReason.BUSY, OVERLOADED);
     }
 
     private Refusal busy(WaitReason reason, String detail) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Version 1.0 verifies only the checkpoints of earlier entries. While a member may run it, every checkpoint is of that kind,
  * so that a member with other outputs is quarantined before it can lead.
  *
- * <p>Threading: the input path's duty cycle. Any thread may call {@link #isDue}, {@link #hasCovered} and {@link #request}.
+ * <p>Threading: the input path's duty cycle. Any thread may call {@link #isDue}, {@link #hasCovered}, {@link #next} and {@link #request}.
  */
 final class CheckpointWriter {
 

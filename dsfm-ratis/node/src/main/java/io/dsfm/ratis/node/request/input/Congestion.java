@@ -33,6 +33,11 @@ final class Congestion {
         averageNanos += (latencyNanos - averageNanos) / SMOOTHING;
     }
 
+    /** The latency without a queue, or 0 if it is unknown. */
+    long baseNanos() {
+        return minNanos == Long.MAX_VALUE ? 0 : Math.min(minNanos, previousMinNanos);
+    }
+
     boolean isCongested() {
         return averageNanos / 2 > Math.min(minNanos, previousMinNanos);
     }

@@ -45,6 +45,11 @@ public interface ExecutionView extends AppendRule.View {
     /** The highest index whose results may be released at the group's level. */
     long releasableIndex();
 
+    /** The last released result. */
+    default long releasedSequence() {
+        return 0;
+    }
+
     static ExecutionView of(Execution execution, ReleaseLevel level, ReleasePolicy policy) {
         CheckpointAgent checkpoints = execution.release().checkpoints();
         return new ExecutionView() {
@@ -111,6 +116,11 @@ public interface ExecutionView extends AppendRule.View {
                     case COVERED -> Math.max(execution.release().coveredIndex(), committedIndex());
                     case COMMITTED -> committedIndex();
                 };
+            }
+
+            @Override
+            public long releasedSequence() {
+                return execution.release().released().sequence();
             }
 
             private long committedIndex() {

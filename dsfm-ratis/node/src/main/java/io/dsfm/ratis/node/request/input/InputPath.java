@@ -13,8 +13,10 @@ import io.dsfm.ratis.core.base.log.RequestKey;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.network.gateway.Requests;
 import io.dsfm.ratis.network.gateway.SubmitReader;
+import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.raft.LogWriter;
 import io.dsfm.ratis.support.memory.HeapShare;
 import io.dsfm.ratis.support.thread.DutyThread;
@@ -35,13 +37,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches inputs into log entries on the leader. Everything that arrives while earlier entries are in flight goes into
  * the next entry, so batches grow with the load; see {@link Pipeline}. The leader's own inputs go first in an
- * entry: see {@link VersionBarrier}, {@link LeaderInputs} and {@link CheckpointWriter}.
+ * entry: see {@link VersionBarrier}, {@link LeaderInputs} and {@link CheckpointWriter}. {@link Admission} refuses the calls that
+ * would wait too long.
  *
  * <p>Threading: any thread offers inputs and then calls {@link #drain}, which appends inline unless another thread
  * already is (see {@link DutyThread}). The background thread appends due timers, and inputs that had to wait for room.
  *
  * <p>Invariants: inputs are appended in the order in which they were accepted. Timestamps never decrease. At most
- * {@code limits.entries-in-flight} entries have results that cannot be released yet.
+ * {@code limits.entries-in-flight} entries are being replicated, and as many are in the {@link Backlog}.
  */
 public final class InputPath {
 
@@ -81,6 +84,8 @@ public final class InputPath {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong inFlightBytes = new AtomicLong();
     private final Pipeline pipeline;
+    private final Backlog backlog;
+    private final Admission admission;
     /** When the background thread looks again at inputs that the pipeline has held back. */
     private volatile long recheckNanos;
 
@@ -121,7 +126,9 @@ public final class InputPath {
         this.timers = leaderInputs.timers();
         this.downtime = new DowntimeTracker(leaderInputs::forgetsExpiredIds);
         this.checkpoints = new CheckpointWriter(execution);
-        this.waiting = new InputQueue(limits, HeapShare.bytes());
+        this.waiting = new InputQueue(limits, HeapShare.bytes(), nanoClock);
+        this.backlog = new Backlog(limits.entriesInFlight());
+        this.admission = new Admission(backlog, waiting, limits.entriesInFlight());
         this.duty = new DutyThread(
                 "input-path",
                 this::doWork,
@@ -139,18 +146,30 @@ public final class InputPath {
     }
 
     /**
-     * Queues copies of the first {@code count} requests, until the queue is full.
+     * Queues copies of the first {@code count} requests, until one is not admitted.
      *
      * @param identity the caller of the requests without a voucher
      * @param sink notified if a queued request is refused
      * @return the number of queued requests
      */
     public int offer(Requests requests, int count, Owner sender, String identity, OutcomeSink sink) {
-        int taken = waiting.offer(requests, count, sender, identity, sink);
+        int callsMax = admission.room(sink, count, nanoClock.getAsLong());
+        int taken = waiting.offer(requests, count, callsMax, sender, identity, sink);
         if (taken < count) {
             refusedOffers.inc();
         }
         return taken;
+    }
+
+    /** Returns the refusal of a request that {@link #offer} has not taken. */
+    public Refusal refusal() {
+        Refusal refusal = refusals.get();
+        if (refusal.getReason() != RefusalReason.BUSY || !refusal.getDetail().equals(Leadership.OVERLOADED)) {
+            return refusal;
+        }
+        // The checkpoint may need a second round trip.
+        long lagNanos = admission.lagNanos(nanoClock.getAsLong()) + 2 * pipeline.baseNanos();
+        return refusal.toBuilder().setLagNanos(Math.max(1, lagNanos)).build();
     }
 
     /**
@@ -275,7 +294,7 @@ public final class InputPath {
             return isCheckpointOverdue();
         }
         boolean isCheckpointDue = isCheckpointDue();
-        return (isCheckpointDue || hasWaiting()) && !isHeldBack(isCheckpointDue);
+        return (isCheckpointDue || mayDequeue()) && !isHeldBack(isCheckpointDue);
     }
 
     private boolean isCheckpointDue() {
@@ -320,6 +339,9 @@ public final class InputPath {
         if (downtime.tryEndQuiet(execution.progress())) {
             waiting.offer(Input.KeepAlive.NO_OP, null);
         }
+        if (admission.isExcessive(nanoClock.getAsLong())) {
+            shedWaiting();
+        }
         if (!hasRoom()) {
             if (isCheckpointOverdue()) {
                 append(List.of(checkpoints.next()), null);
@@ -330,17 +352,17 @@ public final class InputPath {
             return versions.tryActivate(input -> append(List.of(input), null));
         }
         boolean isCheckpointDue = isCheckpointDue();
-        if ((isCheckpointDue || hasWaiting()) && isHeldBack(isCheckpointDue)) {
+        if ((isCheckpointDue || mayDequeue()) && isHeldBack(isCheckpointDue)) {
             return false;
         }
         // Read before the barrier, so that an input that arrives in between cannot precede the term's version marker.
-        boolean hasClientInputs = hasWaiting();
+        boolean hasClientInputs = mayDequeue();
         List<Input> own = new ArrayList<>(2);
         if (!versions.tryPass(own, log.term(), hasInputs)) {
             return false;
         }
         leaderInputs.addDue(own);
-        WaitingEntry clients = hasClientInputs ? waiting.poll() : null;
+        WaitingEntry clients = hasClientInputs ? dequeue() : null;
         boolean recordsKeyText = leaderInputs.addKeyLimits(own, clients != null && clients.hasKey());
         // Not decided on arrival: before the barrier, a new leader may not have executed the log's limits yet.
         if (clients != null && !recordsKeyText) {
@@ -393,6 +415,7 @@ public final class InputPath {
 
     private boolean hasRoom() {
         pipeline.onTerm(log.term());
+        backlog.onTerm(log.term());
         dropReleased();
         return !pipeline.isFull()
                 && inFlight.get() < UNCOMMITTED_ENTRIES_MAX
@@ -401,7 +424,23 @@ public final class InputPath {
 
     private void dropReleased() {
         long index = execution.releasableIndex();
-        pipeline.onReleased(index, nanoClock.getAsLong()); // read second, so that no latency comes out too short
+        long nowNanos = nanoClock.getAsLong(); // read second, so that no latency comes out too short
+        pipeline.onReleased(index, nowNanos);
+        long chosen = Math.max(checkpoints.next().sequence(), execution.releasedSequence());
+        backlog.onProgress(execution.progress(), chosen, pipeline.baseNanos(), nowNanos);
+    }
+
+    private boolean mayDequeue() {
+        return hasWaiting() && !backlog.isFull(nanoClock.getAsLong());
+    }
+
+    private @Nullable WaitingEntry dequeue() {
+        WaitingEntry clients = waiting.poll();
+        if (clients != null) {
+            long nowNanos = nanoClock.getAsLong();
+            admission.onDequeued(nowNanos - clients.queuedNanos, nowNanos);
+        }
+        return clients;
     }
 
     private boolean hasWaiting() {
@@ -428,6 +467,7 @@ public final class InputPath {
         inputsPerEntry.update(inputs);
         wasUrgent = clients == null ? wasUrgent && inputs == 0 : clients.isUrgent();
         Senders senders = clients == null ? null : clients.senders();
+        int calls = clients == null ? 0 : clients.calls();
         if (clients != null) {
             waiting.recycle(clients);
         }
@@ -448,6 +488,9 @@ public final class InputPath {
         boolean isLogged = index > before;
         if (isLogged) {
             pipeline.add(new EntryId(log.term(), index), inputs > 0, startNanos);
+            if (senders != null) {
+                backlog.add(index, calls, startNanos);
+            }
             leaderInputs.onLogged(own, index);
             downtime.onLogged(term, lastTimestampNanos, outage);
             if (own.get(0) instanceof Input.Decision) {
@@ -520,14 +563,19 @@ public final class InputPath {
         }
     }
 
-    private void refuseWaiting() {
-        for (WaitingEntry clients = waiting.poll(); clients != null; clients = waiting.poll()) {
-            refuse(clients);
-        }
+    /** Refuses the waiting requests, whose clients then send them at the pace of {@link Admission}. */
+    private void shedWaiting() {
+        refusedOffers.inc();
+        refuseWaiting().forEach(input -> waiting.offer(input, null));
     }
 
-    private void refuse(WaitingEntry clients) {
-        clients.senders().refuse(encode(List.of(), clients), 0, refusals.get());
-        waiting.recycle(clients);
+    /** Returns the inputs for which no client waits. */
+    private List<Input> refuseWaiting() {
+        List<Input> unawaited = new ArrayList<>();
+        for (WaitingEntry clients = waiting.poll(); clients != null; clients = waiting.poll()) {
+            unawaited.addAll(clients.senders().refuse(encode(List.of(), clients), 0, refusal()));
+            waiting.recycle(clients);
+        }
+        return unawaited;
     }
 }

@@ -10,6 +10,7 @@ import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.network.gateway.Requests;
 import io.dsfm.ratis.network.gateway.SubmitReader;
 import java.util.ArrayDeque;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ final class InputQueue {
 
     private static final int SPARE_BYTES_MAX = 1 << 20;
 
+    private final LongSupplier nanoClock;
     private final int inputsMax;
     private final long payloadBytesMax;
     private final int entryInputsMax;
@@ -45,22 +47,31 @@ final class InputQueue {
     private long payloadBytes;
     /** The number of waiting inputs. Written under the lock. */
     private volatile int size;
+    /** How many of them are new calls. Written under the lock. */
+    private volatile int calls;
 
-    InputQueue(NodeConfig.Limits limits, long heapBytes) {
+    InputQueue(NodeConfig.Limits limits, long heapBytes, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         inputsMax = limits.pendingInputs();
         payloadBytesMax = Math.max(limits.inputBytes(), Math.min(PAYLOAD_BYTES_MAX, heapBytes / HEAP_SHARE_DIVISOR));
         entryInputsMax = limits.entryInputs();
         entryBytesMax = limits.entryBytes() - LEADER_BYTES;
     }
 
-    /** Queues the first {@code count} requests, or as many of them as fit, and returns their number. */
-    synchronized int offer(Requests requests, int count, Owner sender, String identity, OutcomeSink sink) {
+    /** Queues the first {@code count} requests, or as many as fit and have {@code callsMax} new calls. Returns their number. */
+    synchronized int offer(
+            Requests requests, int count, int callsMax, Owner sender, String identity, OutcomeSink sink) {
         int waiting = size;
         int wanted = Math.min(count, inputsMax - waiting);
         int taken = 0;
+        int takenCalls = 0;
         SubmitReader request = requests.rewind();
         try {
             while (taken < wanted && request.next() && payloadBytes + request.inputBytes() <= payloadBytesMax) {
+                boolean isCall = request.isNewCall();
+                if (isCall && takenCalls == callsMax) {
+                    break;
+                }
                 String keyText = request.hasKey() ? request.idempotencyKey() : "";
                 RequestKey key = request.hasKey() ? InputPath.key(keyText, request, sink.caller()) : null;
                 String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), identity);
@@ -68,17 +79,20 @@ final class InputQueue {
                         .add(request, sender, key, keyText, caller, sink);
                 payloadBytes += request.inputBytes();
                 taken++;
+                takenCalls += isCall ? 1 : 0;
             }
         } finally {
             size = waiting + taken;
+            int before = calls;
+            calls = before + takenCalls;
         }
         return taken;
     }
 
-    /** Queues an input without a payload, or returns false if the queue is full. */
+    /** Queues an input without a payload, or returns false if the queue is full. A keep-alive has room of its own. */
     synchronized boolean offer(Input input, @Nullable OutcomeSink sink) {
         int waiting = size;
-        if (waiting == inputsMax) {
+        if (waiting >= (input instanceof Input.KeepAlive ? 2 * inputsMax : inputsMax)) {
             return false;
         }
         entryFor(InputBatchCodec.sizeBytes(input)).add(input, sink);
@@ -90,6 +104,7 @@ final class InputQueue {
         WaitingEntry last = entries.peekLast();
         if (last == null || last.inputs() == entryInputsMax || last.sizeBytes() + bytes > entryBytesMax) {
             last = spares.isEmpty() ? new WaitingEntry(entryBytesMax) : spares.pop();
+            last.queuedNanos = nanoClock.getAsLong();
             entries.add(last);
         }
         return last;
@@ -101,6 +116,8 @@ final class InputQueue {
         if (first != null) {
             int waiting = size;
             size = waiting - first.inputs();
+            int before = calls;
+            calls = before - first.calls();
             payloadBytes -= first.payloadBytes();
         }
         return first;
@@ -115,6 +132,14 @@ final class InputQueue {
 
     synchronized long payloadBytes() {
         return payloadBytes;
+    }
+
+    synchronized int entries() {
+        return entries.size();
+    }
+
+    int calls() {
+        return calls;
     }
 
     int size() {

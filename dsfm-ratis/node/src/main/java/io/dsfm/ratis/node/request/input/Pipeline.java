@@ -61,6 +61,11 @@ final class Pipeline {
         }
     }
 
+    /** See {@link Congestion#baseNanos}. */
+    synchronized long baseNanos() {
+        return congestion.baseNanos();
+    }
+
     synchronized boolean isFull() {
         return entries.size() >= limit;
     }

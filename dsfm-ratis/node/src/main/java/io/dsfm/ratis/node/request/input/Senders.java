@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.proto.Refusal;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -44,17 +45,23 @@ final class Senders {
      * Tells the senders, in order, that their inputs did not enter the log.
      *
      * @param leaderInputs the number of the leader's own inputs, which come first in the entry
+     * @return the inputs for which no client waits
      */
-    void refuse(byte[] entry, int leaderInputs, Refusal why) {
+    List<Input> refuse(byte[] entry, int leaderInputs, Refusal why) {
+        List<Input> unawaited = new ArrayList<>();
         List<Input> inputs = InputBatchCodec.decode(0, 0, entry).inputs();
         int first = leaderInputs;
         for (int slot = 0; slot < slots; slot++) {
             OutcomeSink sink = sinks[slot];
-            if (sink != null) {
-                inputs.subList(first, first + counts[slot]).forEach(input -> sink.onRefused(refusal(input, why)));
+            List<Input> own = inputs.subList(first, first + counts[slot]);
+            if (sink == null) {
+                unawaited.addAll(own);
+            } else {
+                own.forEach(input -> sink.onRefused(refusal(input, why)));
             }
             first += counts[slot];
         }
+        return unawaited;
     }
 
     private static Refusal refusal(Input input, Refusal why) {

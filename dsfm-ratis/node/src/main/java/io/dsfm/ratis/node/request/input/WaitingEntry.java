@@ -18,10 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class WaitingEntry {
 
+    /** When its first input arrived. */
+    long queuedNanos;
+
     private final int bytesMax;
     private ByteBuffer encoded = ByteBuffer.allocate(0);
     private Senders senders = new Senders();
     private int inputs;
+    private int calls;
     private int payloadBytes;
     private boolean hasKey;
     private boolean isUrgent;
@@ -63,6 +67,7 @@ final class WaitingEntry {
         encoded.position(encoded.position() + length);
         senders.add(sink);
         inputs++;
+        calls += request.isNewCall() ? 1 : 0;
         payloadBytes += length;
         hasKey |= key != null;
         isUrgent |= level != ReleaseLevel.LOCAL;
@@ -121,6 +126,11 @@ final class WaitingEntry {
         return inputs;
     }
 
+    /** The inputs that are {@linkplain SubmitReader#isNewCall new calls}. */
+    int calls() {
+        return calls;
+    }
+
     int sizeBytes() {
         return encoded.position();
     }
@@ -146,6 +156,7 @@ final class WaitingEntry {
         encoded.clear();
         senders = new Senders();
         inputs = 0;
+        calls = 0;
         payloadBytes = 0;
         hasKey = false;
         keyTexts = 0;

@@ -350,7 +350,7 @@ final class InputPathTest extends InputPathFixture {
 
         assertThat(path.offer(Submits.requests(read), read.length, Owner.NONE, "", sink))
                 .isEqualTo(16);
-        assertThat(path.offer(new Input.KeepAlive(1, 1, Owner.NONE), null)).isFalse();
+        assertThat(path.offer(new Input.CloseSession(1, 1, Owner.NONE), null)).isFalse();
         assertThat(path.waiting()).isEqualTo(16);
 
         List<Integer> sizes = new ArrayList<>();
@@ -403,8 +403,8 @@ final class InputPathTest extends InputPathFixture {
         Map<Long, Long> bytesByHeap = Map.of(64L << 20, 2L << 20, 1L, (long) limits.inputBytes());
 
         bytesByHeap.forEach((heapBytes, bytes) -> {
-            InputQueue queue = new InputQueue(limits, heapBytes);
-            while (queue.offer(requests, read.length, Owner.NONE, "", sink) > 0) {
+            InputQueue queue = new InputQueue(limits, heapBytes, () -> 0);
+            while (queue.offer(requests, read.length, Integer.MAX_VALUE, Owner.NONE, "", sink) > 0) {
                 assertThat(queue.payloadBytes()).isLessThanOrEqualTo(bytes);
             }
             assertThat(queue.payloadBytes()).isGreaterThan(bytes - INPUT_BYTES);

@@ -1,0 +1,141 @@
+package io.dsfm.ratis.node.request.input;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.replica.Versions;
+import io.dsfm.ratis.network.gateway.OutcomeSink;
+import io.dsfm.ratis.network.gateway.RecordingSink;
+import io.dsfm.ratis.network.gateway.Submits;
+import io.dsfm.ratis.proto.Submit;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a leader admits, on a clock that the test sets. */
+final class AdmissionTest extends InputPathFixture {
+
+    private static final int BURST = 1_000;
+
+    private InputPath path;
+    private long sequence;
+
+    @BeforeEach
+    void start() {
+        path = path();
+        mostAdvanced = progress(lastIndex, Versions.ANY);
+    }
+
+    @Test
+    void slowCallsAreAdmittedUpToTheTargetAndALightSenderBeyondIt() {
+        IntStream.range(0, 3).forEach(i -> execute(10, 102));
+
+        assertThat(offer(sink, BURST)).isEqualTo(15);
+        assertThat(offer(sink, BURST)).isZero();
+        assertThat(offer(new RecordingSink(), 1)).isOne();
+    }
+
+    @Test
+    void skipsAndResendsAreAdmittedBeyondTheTarget() {
+        IntStream.range(0, 3).forEach(i -> execute(10, 102));
+        offer(sink, BURST);
+        Submit call = input(1, 1);
+
+        var requests = Submits.requests(
+                call.toBuilder().setSkip(true).build(),
+                call.toBuilder().setResent(true).build(),
+                call);
+
+        assertThat(path.offer(requests, 3, Owner.NONE, "", sink)).isEqualTo(2);
+    }
+
+    @Test
+    void pausesDoNotPassForSlowCalls() {
+        execute(1, 3_000);
+        execute(1, 3_000);
+
+        assertThat(offer(sink, BURST)).isEqualTo(BURST);
+    }
+
+    @Test
+    void cheapCallsLiftTheLimit() {
+        IntStream.range(0, 3).forEach(i -> execute(10, 102));
+
+        IntStream.range(0, 100).forEach(i -> execute(10, 0));
+
+        assertThat(offer(sink, BURST)).isEqualTo(BURST);
+    }
+
+    @Test
+    void aRunOfCheapCallsAmongCostlyOnesDoesNotLiftTheLimit() {
+        IntStream.range(0, 6).forEach(i -> execute(1, 52));
+
+        IntStream.range(0, 10).forEach(i -> execute(1, 0));
+
+        assertThat(offer(sink, BURST)).isLessThan(15);
+    }
+
+    @Test
+    void anIdleLeaderForgetsWhatCallsHaveCost() {
+        IntStream.range(0, 3).forEach(i -> execute(1, 3_000));
+
+        nanos += TimeUnit.SECONDS.toNanos(1);
+
+        assertThat(offer(sink, BURST)).isEqualTo(BURST);
+    }
+
+    @Test
+    void unexecutedCallsStayOutOfTheLogUntilExecutionIsStuck() {
+        offer(sink, Backlog.UNEXECUTED_CALLS_MAX);
+        path.drain();
+        offer(sink, 1);
+
+        nanos += Backlog.STUCK_NANOS - 1;
+        path.drain();
+        assertThat(path.waiting()).isOne();
+
+        nanos++;
+        path.drain();
+        assertThat(path.waiting()).isZero();
+    }
+
+    @Test
+    void aQueueThatWasAdmittedBeforeItsCostWasKnownIsRefusedExceptForKeepAlives() {
+        execute(10, 102);
+        execute(10, 102);
+        offer(sink, 10);
+        path.drain();
+        offer(sink, BURST);
+        Input keepAlive = new Input.KeepAlive(1, 1, Owner.NONE);
+        path.offer(keepAlive, null);
+
+        finish(10, 102);
+
+        assertThat(withoutCheckpoint()).contains(keepAlive).noneMatch(Input.Submit.class::isInstance);
+        assertThat(path.waiting()).isZero();
+    }
+
+    private int offer(OutcomeSink sender, int count) {
+        Submit[] calls =
+                IntStream.rangeClosed(1, count).mapToObj(i -> input(i, 1)).toArray(Submit[]::new);
+        return path.offer(Submits.requests(calls), count, Owner.NONE, "", sender);
+    }
+
+    private void execute(int calls, long millis) {
+        assertThat(offer(sink, calls)).isEqualTo(calls);
+        path.drain();
+        finish(calls, millis);
+    }
+
+    private void finish(int calls, long millis) {
+        path.mayAppend(); // the entry is committed at once
+        nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+        sequence += calls;
+        mostAdvanced = progress(lastIndex, sequence, Versions.ANY);
+        due = new Input.Checkpoint(sequence, 1);
+        path.mayAppend();
+        path.drain();
+    }
+}
