@@ -166,7 +166,7 @@ public final class DsfmNode implements AutoCloseable {
             ExposureCheck.requireSafeDeploy(config);
             ListenCheck.check(config); // fail before creating anything that needs closing
         }
-        DataDirectory directory = isJoining ? DataDirectory.join(config, version) : DataDirectory.open(config, version);
+        DataDirectory directory = openDirectory(config, isJoining, version);
         NodeLifecycle lifecycle = new NodeLifecycle(config.node(), config.group());
         Fatal fatal = (what, cause) -> {
             // During shutdown, one component may fail just because another is already closed.
@@ -227,6 +227,22 @@ public final class DsfmNode implements AutoCloseable {
                 parts.close();
             }
             directory.close();
+            throw e;
+        }
+    }
+
+    /** A supervisor does not restart a node whose configuration is invalid, but a full disk may get room again. */
+    private static DataDirectory openDirectory(NodeConfig config, boolean isJoining, int version)
+            throws ConfigException, DamagedDataException, NodeStartException {
+        try {
+            return isJoining ? DataDirectory.join(config, version) : DataDirectory.open(config, version);
+        } catch (ConfigException e) {
+            if (DiskFault.isFull(e)) {
+                throw new NodeStartException(
+                        NodeStartException.Kind.FAILED,
+                        "the disk is full, so the node cannot start: directory=" + config.dataDirectory(),
+                        e);
+            }
             throw e;
         }
     }

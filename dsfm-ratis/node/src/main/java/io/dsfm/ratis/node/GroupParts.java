@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
+import io.dsfm.ratis.node.group.election.HandOver;
 import io.dsfm.ratis.node.group.election.LeaderReturn;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.group.election.StepAside;
@@ -49,6 +50,7 @@ final class GroupParts {
     private final CallWatch calls;
     private final PeerEvents events;
     private final Leadership leadership;
+    private final HandOver handOver;
     private final LeaderReturn leaderReturn;
     private final DisputeProtocol disputes;
     private final LearnerProgress learners;
@@ -90,10 +92,12 @@ final class GroupParts {
                 peers.followers,
                 peers.catchUp::leaderId,
                 lifecycle);
+        handOver = new HandOver(leadership, storage.disk(), peers.heapNotices::isFull);
         leaderReturn = new LeaderReturn(
                 stored.config(),
                 network,
                 leadership,
+                handOver,
                 () -> peers.changes.isInProgress() || peers.changes.areVotersChanging());
         disputes = new DisputeProtocol(leadership, network, peers.catchUp.tolerance());
         calls = new CallWatch(stored, network, log.reader(), leadership, peers, disputes::decide);
@@ -174,7 +178,11 @@ final class GroupParts {
     }
 
     void startTicking(Runnable slowTasks) {
-        peers.ticker.start(tick -> events.onTick(tick, slowTasks));
+        Runnable housekeeping = () -> {
+            slowTasks.run();
+            handOver.tick();
+        };
+        peers.ticker.start(tick -> events.onTick(tick, housekeeping));
         storage.disk().start(storage.log().diskCalls(), new StepAside(storage.disk(), leadership));
     }
 

@@ -98,7 +98,8 @@ final class PeerParts {
         changes = new MemberChanges(
                 config.self(), members, membership, followers, network, join::excludesLegacyNodes, log, executor);
 
-        failover = new FastFailover(node, members::voters, log, network, this::isFitToLead, executor, fatal);
+        failover = new FastFailover(
+                node, members::voters, log, network, this::isFitToLead, disk::syncMillis, executor, fatal);
         DivisionMonitor division =
                 new DivisionMonitor(config, members, membership, log, Ticker.TICK_MILLIS, callbacks.onRemoved(), fatal);
         guard = new VoteGuard(
@@ -141,7 +142,7 @@ final class PeerParts {
         queries = new QueryProtocol(node, members, network, log, execution);
         execution.queries().agreement().connect(queries);
         heaps = new NodeHeaps(execution.instances());
-        heapNotices = new HeapProtocol(node, members, network, heaps);
+        heapNotices = new HeapProtocol(node, members, network, heaps, log::isLeader);
 
         ticker = new Ticker(executor, division, fatal);
         if (join.isParticipating()) {

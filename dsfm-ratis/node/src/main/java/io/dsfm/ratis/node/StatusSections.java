@@ -59,6 +59,7 @@ record StatusSections(
                 .addAllWarnings(group.peers().rivals.warnings())
                 .addAllWarnings(group.peers().guard.warnings())
                 .addAllWarnings(featureWarnings())
+                .addAllWarnings(storage.disk().warnings())
                 .addAllWarnings(group.peers().heaps.warnings());
         HeapProtocol.Shortage shortage = group.peers().heapNotices.shortage();
         if (shortage != null && storage.log().isLeader()) {

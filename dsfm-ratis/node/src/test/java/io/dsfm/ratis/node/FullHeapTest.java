@@ -39,7 +39,25 @@ final class FullHeapTest {
     Path directory;
 
     @Test
-    void aFullFollowerStopsNewCommandsAndNothingElse() throws Exception {
+    void oneFullNodeHandsOverAndStopsCommandsOnlyIfTheQuorumNeedsIt() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start();
+                GroupClient client = group.client()) {
+            group.lead("n3");
+            set(group, "n3", Pressure.CRITICAL);
+
+            String leader = group.awaitLeaderOtherThan("n3");
+            assertThat(group.node(leader).parts().group().peers().heapNotices.isFull("n3"))
+                    .isTrue();
+            assertThat(client.submit(input("a")).join().sequence()).isOne();
+
+            group.stop(leader.equals("n1") ? "n2" : "n1");
+            awaitRefusing(group, leader, true);
+            assertRefused(client.submit(input("b")), "n3");
+        }
+    }
+
+    @Test
+    void aFullMajorityStopsNewCommandsAndNothingElse() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start();
                 GroupClient client = group.client()) {
             group.lead("n1");
@@ -49,7 +67,8 @@ final class FullHeapTest {
             assertThat(group.status("n3").getWarningsList()).anyMatch(text -> text.contains("heap is nearly full"));
             long sequence = client.submit(input("b")).join().sequence();
 
-            set(group, "n3", Pressure.FULL);
+            set(group, "n3", Pressure.CRITICAL);
+            set(group, "n2", Pressure.FULL);
             awaitRefusing(group, "n1", true);
             List<CompletableFuture<Result>> window = IntStream.range(0, 500)
                     .mapToObj(i -> client.submit(input("c"), KEY.withIdempotencyKey(i % 2 == 0 ? null : "key-" + i)))
@@ -69,15 +88,9 @@ final class FullHeapTest {
                 assertRefused(newcomer.submit(input("d")), "n3");
             }
 
-            set(group, "n3", Pressure.HIGH);
+            set(group, "n2", Pressure.HIGH);
             awaitRefusing(group, "n2", false);
             assertThat(client.submit(input("e")).join().sequence()).isEqualTo(sequence + 1);
-
-            set(group, "n3", Pressure.FULL);
-            awaitRefusing(group, "n2", true);
-            group.stop("n3");
-            awaitRefusing(group, "n2", false);
-            assertThat(client.submit(input("f")).join().sequence()).isEqualTo(sequence + 2);
         }
     }
 
@@ -93,8 +106,10 @@ final class FullHeapTest {
             CompletableFuture<Result> call = client.submit(input("b"));
             eventually(
                     "the followers have executed it", () -> sequence(group, "n2") == 2 && sequence(group, "n3") == 2);
-            set(group, "n3", Pressure.FULL);
+            set(group, "n3", Pressure.CRITICAL);
+            set(group, "n2", Pressure.FULL);
             awaitRefusing(group, "n2", true);
+            awaitRefusing(group, "n3", true);
 
             group.isolate("n1");
             CompletableFuture<Result> lost = client.submit(input("c"));

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses new commands while a voter's heap is full. Whatever does not reach the state machine is still admitted: a
+ * Refuses new commands while full heaps leave no quorum with room. Whatever does not reach the state machine is still admitted: a
  * retry of a call that has run, and a skipped request number.
  *
  * <p>The refusal is {@code BUSY}, which every client retries. Once the shortage has lasted, it also has {@code heap_full},

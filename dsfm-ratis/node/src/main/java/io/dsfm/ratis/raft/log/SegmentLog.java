@@ -87,6 +87,9 @@ public final class SegmentLog implements RaftLog {
     /** The term last written to the vote file, or {@link #STORING}. Ratis writes that file under the division's monitor. */
     private volatile long storedTerm;
 
+    private volatile Function<RaftStorageMetadata, CompletableFuture<?>> voteBackup =
+            vote -> CompletableFuture.completedFuture(null);
+
     /** Creates the log of a division whose state machine is initialized. */
     public SegmentLog(RaftServer.Division division, Path directory, LogFiles others, RaftProperties properties) {
         this.division = division;
@@ -576,14 +579,24 @@ public final class SegmentLog implements RaftLog {
         }
     }
 
+    /** Sets what runs beside each write of the term and vote, so that both fsyncs overlap. Its result must not fail. */
+    public void setVoteBackup(Function<RaftStorageMetadata, CompletableFuture<?>> backup) {
+        voteBackup = backup;
+    }
+
     @Override
     public void persistMetadata(RaftStorageMetadata vote) throws IOException {
         storedTerm = STORING;
         voteCalls.begin();
         try {
             CodeInjectionForTesting.execute(DISK_HOOK, division.getId(), null);
-            synchronized (voteLock) {
-                division.getRaftStorage().getMetadataFile().persist(vote);
+            CompletableFuture<?> backedUp = voteBackup.apply(vote);
+            try {
+                synchronized (voteLock) {
+                    division.getRaftStorage().getMetadataFile().persist(vote);
+                }
+            } finally {
+                backedUp.join();
             }
         } finally {
             storedTerm = vote.getTerm(); // even after a failure, since no append waits for the disk any more

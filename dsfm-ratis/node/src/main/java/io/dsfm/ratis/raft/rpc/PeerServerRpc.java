@@ -40,6 +40,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -103,9 +104,19 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
             }
             RatisState.setExecutor(division, executor);
             Runnable report = () -> RatisState.updateCommit(division);
-            ((SegmentLog) division.getRaftLog()).setAfterFlush(() -> onFlushed(report));
+            SegmentLog log = (SegmentLog) division.getRaftLog();
+            log.setAfterFlush(() -> onFlushed(report));
+            ElectionTimeouts timeouts =
+                    new ElectionTimeouts(division.properties(), division.getInfo()::isCandidate, () -> lastTerm(log));
+            RatisState.setTimeouts(division, timeouts);
+            log.setVoteBackup(new VoteBackup(division, wiring.guard(), timeouts)::begin);
         }
         network.start(adapter);
+    }
+
+    private static long lastTerm(RaftLog log) {
+        TermIndex last = log.getLastEntryTermIndex();
+        return last == null ? 0 : last.getTerm();
     }
 
     @Override
@@ -381,8 +392,11 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
     private <T> CompletableFuture<T> ask(
             PeerMessage message, RaftRpcRequestProto to, MessageLite request, Parser<T> replyParser) {
         String node = target(to);
-        return network.ask(node, message, new ProtobufBody(request))
-                .thenApply(reply -> parse(node, message, reply, replyParser));
+        ProtobufBody body = new ProtobufBody(request);
+        CompletableFuture<byte[]> answer = message == PeerMessage.REQUEST_VOTE
+                ? network.askUrgently(node, message, body)
+                : network.ask(node, message, body);
+        return answer.thenApply(reply -> parse(node, message, reply, replyParser));
     }
 
     /** Parses a node's reply; throws {@link IllegalStateException} if it is malformed. */

@@ -18,6 +18,7 @@ import javax.management.ObjectName;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -65,6 +66,8 @@ public final class RatisState {
     private static final Method UPDATE_COMMIT = method("RaftServerImpl", "submitUpdateCommitEvent");
     private static final Method LOAD_CONFIGURATION = method("ServerState", "setRaftConf", LogEntryProto.class);
     private static final Field EXECUTOR = field(STATE.getDeclaringClass(), "serverExecutor");
+    private static final Field TIMEOUTS = field(STATE.getDeclaringClass(), "divisionProperties");
+    private static final Field IS_FIRST_ELECTION = field(STATE.getDeclaringClass(), "firstElectionSinceStartup");
     private static final Field LOG_SUPPLIER = field(STATE.getReturnType(), "log");
 
     private static final Object[] NO_ARGUMENTS = {};
@@ -97,6 +100,15 @@ public final class RatisState {
     /** Replaces the division's thread pool. The old one has no permanent threads. */
     static void setExecutor(RaftServer.Division division, ExecutorService executor) {
         write(EXECUTOR, division, executor);
+    }
+
+    static void setTimeouts(RaftServer.Division division, DivisionProperties timeouts) {
+        write(TIMEOUTS, division, timeouts);
+    }
+
+    /** Makes the division use {@link #setTimeouts its timeouts} although it has not followed anyone yet. */
+    static void endFirstElection(RaftServer.Division division) {
+        ((AtomicBoolean) read(IS_FIRST_ELECTION, division)).set(false);
     }
 
     /** Lets the apply thread read a view of the log. Call it before that thread starts. */

@@ -19,12 +19,22 @@ public final class DiskCalls {
 
     private int waitedChecks;
 
+    private volatile long begunNanos;
+    private volatile long lastNanos;
+
     public void begin() {
+        begunNanos = System.nanoTime();
         begun.incrementAndGet();
     }
 
     public void end() {
+        lastNanos = System.nanoTime() - begunNanos;
         ended.incrementAndGet();
+    }
+
+    /** How long the last call took, if the calls do not overlap. */
+    long lastNanos() {
+        return lastNanos;
     }
 
     long ended() {

@@ -1,7 +1,11 @@
 package io.dsfm.ratis.support.disk;
 
 import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -15,16 +19,45 @@ public final class DiskFault {
 
     private static final List<String> DEVICE = List.of("Input/output error", "Read-only file system");
 
+    /**
+     * The C library translates its messages. Linux has files that fail with these errors on request, which shows their text in this
+     * process's locale. They are used only once a failure needs classifying.
+     */
+    private static final class Translated {
+        static final List<String> FULL = messageOf(Path.of("/dev/full"), true);
+        static final List<String> DEVICE = messageOf(Path.of("/proc/self/mem"), false);
+
+        private Translated() {}
+
+        private static List<String> messageOf(Path file, boolean isWritten) {
+            if (!Files.exists(file)) {
+                return List.of();
+            }
+            try (RandomAccessFile failing = new RandomAccessFile(file.toFile(), isWritten ? "rw" : "r")) {
+                if (isWritten) {
+                    failing.write(0);
+                } else {
+                    int unused = failing.read(); // nothing is mapped at address 0
+                }
+                return List.of();
+            } catch (FileNotFoundException e) {
+                return List.of();
+            } catch (IOException e) {
+                return Stream.ofNullable(e.getMessage()).toList();
+            }
+        }
+    }
+
     private DiskFault() {}
 
     /** Whether the disk is full or the user's quota is exhausted. */
     public static boolean isFull(Throwable failure) {
-        return mentions(failure, FULL);
+        return mentions(failure, FULL) || mentions(failure, Translated.FULL);
     }
 
     /** Whether the disk has failed a read or a write. That does not show whether a file is damaged. */
     public static boolean isDeviceError(Throwable failure) {
-        return mentions(failure, DEVICE);
+        return mentions(failure, DEVICE) || mentions(failure, Translated.DEVICE);
     }
 
     private static boolean mentions(Throwable failure, List<String> texts) {

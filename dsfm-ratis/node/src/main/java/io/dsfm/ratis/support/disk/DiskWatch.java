@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskWatch {
 
+    /** A disk whose fsyncs usually take this long is reported, and may cost its node the leadership. */
+    public static final long SLOW_SYNC_MILLIS = 100;
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
     private static final long CHECK_MILLIS = 100;
 
@@ -53,6 +56,8 @@ public final class DiskWatch {
     private volatile @Nullable Fault fault;
     private volatile boolean isBlocked;
     private volatile boolean isSlow;
+    private volatile long syncMillis;
+    private volatile boolean hasSlowSyncs;
 
     public DiskWatch(Path directory, Duration limit) {
         this.directory = directory;
@@ -69,8 +74,10 @@ public final class DiskWatch {
      */
     public void start(List<DiskCalls> watched, Runnable afterCheck) {
         probe.start(watched.get(0));
+        SyncTimes times = new SyncTimes(List.of(watched.get(0), probe.calls));
         Runnable check = () -> {
             check(watched);
+            onSyncMillis(times.sampleMillis());
             afterCheck.run();
         };
         var unused = timer.scheduleWithFixedDelay(check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -135,6 +142,30 @@ public final class DiskWatch {
     /** Whether a recent call has taken half the limit. If two disks stall together, each is slow before the other is blocked. */
     public boolean isSlow() {
         return isSlow;
+    }
+
+    /** The usual time of a write with its fsync. */
+    public long syncMillis() {
+        return syncMillis;
+    }
+
+    /** Says so if the disk works, but slowly. */
+    public List<String> warnings() {
+        return hasSlowSyncs
+                ? List.of("the disk is slow: directory=" + directory + ", fsyncMillis=" + syncMillis)
+                : List.of();
+    }
+
+    private void onSyncMillis(long millis) {
+        boolean wasSlow = hasSlowSyncs;
+        syncMillis = millis;
+        hasSlowSyncs = millis >= (wasSlow ? SLOW_SYNC_MILLIS / 2 : SLOW_SYNC_MILLIS);
+        if (hasSlowSyncs && !wasSlow) {
+            List<String> texts = warnings();
+            Daemons.start(LOGGER, () -> texts.forEach(LOG::warn));
+        } else if (wasSlow && !hasSlowSyncs) {
+            Daemons.start(LOGGER, () -> LOG.info("the disk is no longer slow: directory={}", directory));
+        }
     }
 
     private void check(List<DiskCalls> watched) {

@@ -144,7 +144,7 @@ public enum NodeMetric {
     ENTRIES("input.entries", "dsfm_entries_total", "Entries appended by this node as leader."),
     INPUTS("input.inputs", "dsfm_inputs_total", "Inputs appended as leader."),
     INPUT_BYTES("input.bytes", "dsfm_entry_bytes_total", "Bytes appended as leader."),
-    INPUTS_REFUSED("input.refused", "dsfm_inputs_refused_total", "Inputs refused because the queue was full."),
+    INPUTS_REFUSED("input.refused", "dsfm_inputs_refused_total", "Times that inputs were refused because of overload."),
     CONNECTIONS("gateway.connections", "dsfm_client_connections", "Open client connections."),
     WAITING_BYTES("gateway.waitingBytes", "dsfm_client_waiting_bytes", "Bytes buffered for sending to clients."),
     REQUESTS("gateway.requests", "dsfm_client_requests_total", "Inputs received from clients."),
@@ -282,8 +282,7 @@ public enum NodeMetric {
             "heap.liveRatio",
             "dsfm_heap_live_ratio",
             "Live data as a share of the node's fullest heap. Below 0.75 it includes garbage; absent if no heap is measured."),
-    HEAP_REFUSING(
-            "heap.refusing", "dsfm_heap_refusing", "1 while new commands are refused because a voter's heap is full."),
+    HEAP_REFUSING("heap.refusing", "dsfm_heap_refusing", "1 while new commands are refused because of full heaps."),
     CERTIFICATE(
             "tls.expiryMillis",
             "dsfm_certificate_expiry_timestamp_seconds",

@@ -54,6 +54,7 @@ class PeerServerRpcTest {
                         RaftServer.Division.class, Map.of("getRaftConf", none -> VoterChangeTest.members(0, 3))));
         Map<String, Stub.Method> network = new HashMap<>();
         network.put("ask", args -> answers.get(Math.min(asked++, answers.size() - 1)));
+        network.put("askUrgently", network.get("ask"));
         network.put("close", args -> null);
         Map<String, Stub.Method> guard = new HashMap<>();
         guard.put("appliedIndex", args -> 3L);

@@ -7,16 +7,18 @@ import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.memory.HeapUsage.Pressure;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether any voter's heap is full, and logs this node's heap pressure. A node with a full heap tells all
+ * Finds out whether full heaps leave no quorum with room, and logs this node's heap pressure. A node with a full heap tells all
  * members, so that a new leader knows from its first request on. A group with room sends nothing.
  *
  * <p>Threading: {@link #tick} on the tick thread; the rest on any thread, non-blocking.
@@ -29,9 +31,9 @@ public final class HeapProtocol {
     private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * A voter whose heap is full.
+     * A voter whose heap is full, and which the group cannot do without.
      *
-     * @param sinceNanos since when some voter's heap has been full, as far as this node knows
+     * @param sinceNanos since when there has been no quorum with room, as far as this node knows
      */
     public record Shortage(String node, HeapUsage usage, long sinceNanos) {
 
@@ -48,6 +50,7 @@ public final class HeapProtocol {
     private final Members members;
     private final PeerNetwork network;
     private final NodeHeaps heaps;
+    private final BooleanSupplier isLeader;
     /** The members with a full heap, including this node. */
     private final Map<String, Notice> notices = new ConcurrentHashMap<>();
 
@@ -56,16 +59,21 @@ public final class HeapProtocol {
     private long announceUntilNanos = System.nanoTime();
     private boolean hasWarned;
 
-    public HeapProtocol(String self, Members members, PeerNetwork network, NodeHeaps heaps) {
+    public HeapProtocol(String self, Members members, PeerNetwork network, NodeHeaps heaps, BooleanSupplier isLeader) {
+        this.isLeader = isLeader;
         this.self = self;
         this.members = members;
         this.network = network;
         this.heaps = heaps;
     }
 
-    /** The voter with the highest pressure, or null if no voter's heap is full. */
+    /** The voter with the highest pressure, or null if the leader and a quorum of running voters have room, or none is full. */
     public @Nullable Shortage shortage() {
         return shortage;
+    }
+
+    public boolean isFull(String node) {
+        return notices.containsKey(node);
     }
 
     public boolean mustTimersWait() {
@@ -115,9 +123,18 @@ public final class HeapProtocol {
     }
 
     private @Nullable Shortage findShortage(long nowNanos) {
+        List<String> voters = members.voters();
+        long withRoom = voters.stream()
+                .filter(voter -> !isFull(voter) && (voter.equals(self) || network.isConnected(voter)))
+                .count();
+        // A full leader hands over at once if it can. If it cannot, the group needs it.
+        boolean isLeaderFull = isLeader.getAsBoolean() && isFull(self);
+        if (withRoom > voters.size() / 2 && !isLeaderFull) {
+            return null;
+        }
         Shortage before = shortage;
         Shortage worst = null;
-        for (String voter : members.voters()) {
+        for (String voter : voters) {
             Notice notice = notices.get(voter);
             if (notice != null && (worst == null || !worst.usage.pressure().isAtLeast(notice.usage.pressure()))) {
                 worst = new Shortage(voter, notice.usage, before == null ? nowNanos : before.sinceNanos);
@@ -132,7 +149,7 @@ public final class HeapProtocol {
         shortage = next;
         if (next == null) {
             if (before != null) {
-                LOG.info("new commands are accepted again: no voter reports a full heap");
+                LOG.info("new commands are accepted again: enough voters have room in their heaps");
             }
             return;
         }

@@ -85,6 +85,7 @@ public final class ProgressProtocol {
 
     public void onExecuted(String follower, Peer.Executed report) {
         followers.onDisk(follower, report.getHasSlowDisk(), System.nanoTime());
+        followers.onSyncTime(follower, report.getSyncMillis());
         followers.onExecuted(follower, report.getEntry().getIndex(), report.getCannotLead());
         if (isAcknowledging) {
             execution.release().onExecutedAt(follower, report.getTerm(), PeerCodec.decode(report.getEntry()));

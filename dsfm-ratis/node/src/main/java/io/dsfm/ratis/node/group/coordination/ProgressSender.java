@@ -123,7 +123,8 @@ public final class ProgressSender {
                 .setTerm(term)
                 .setWatermark(PeerCodec.encode(recovery.watermark()))
                 .setCannotLead(cannotLead)
-                .setHasSlowDisk(disk.isSlow());
+                .setHasSlowDisk(disk.isSlow())
+                .setSyncMillis(disk.syncMillis() + 1);
         network.tellBack(
                 leader,
                 PeerMessage.PROGRESS,

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class FastFailover {
 
     private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
-    /** The length of a turn: enough for a vote request to arrive, even on an overloaded machine. */
+    /** The least length of a turn: enough for a vote request to arrive, even on an overloaded machine. */
     private static final long STAGGER_MILLIS = 150;
 
     private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(STAGGER_MILLIS);
@@ -45,6 +46,7 @@ public final class FastFailover {
     private final Raft log;
     private final PeerNetwork network;
     private final BooleanSupplier isFit;
+    private final LongSupplier syncMillis;
     private final ScheduledExecutorService executor;
     private final Fatal fatal;
     private volatile @Nullable Designation designation;
@@ -60,6 +62,7 @@ public final class FastFailover {
             Raft log,
             PeerNetwork network,
             BooleanSupplier isFit,
+            LongSupplier syncMillis,
             ScheduledExecutorService executor,
             Fatal fatal) {
         this.self = self;
@@ -67,6 +70,7 @@ public final class FastFailover {
         this.log = log;
         this.network = network;
         this.isFit = isFit;
+        this.syncMillis = syncMillis;
         this.executor = executor;
         this.fatal = fatal;
     }
@@ -90,7 +94,12 @@ public final class FastFailover {
         String designated = known != null && known.leader().equals(node) ? known.designated() : null;
         boolean isPrompted = isRecent(probedNanos, System.nanoTime());
         int turns = isPrompted ? 0 : turn(voters.get(), node, designated, self);
-        executor.schedule(() -> probeAndCampaign(isPrompted), turns * STAGGER_MILLIS, TimeUnit.MILLISECONDS);
+        executor.schedule(() -> probeAndCampaign(isPrompted), turns * turnMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** A candidate stores its vote before it asks for others. Its disk is probably like this node's. */
+    private long turnMillis() {
+        return STAGGER_MILLIS + 2 * syncMillis.getAsLong();
     }
 
     /**
@@ -176,7 +185,7 @@ public final class FastFailover {
             campaign();
         } else if (rank.mayWin()) {
             // The probe prompts the better-placed node to campaign. Follow up in case it is unfit.
-            executor.schedule(this::campaign, STAGGER_MILLIS, TimeUnit.MILLISECONDS);
+            executor.schedule(this::campaign, turnMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

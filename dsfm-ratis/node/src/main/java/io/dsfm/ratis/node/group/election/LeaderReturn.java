@@ -50,6 +50,7 @@ public final class LeaderReturn {
     private final Raft log;
     private final FollowerTracker followers;
     private final BooleanSupplier isChanging;
+    private final HandOver handOver;
     private final OfferPublisher publisher;
     private final OfferTracker offers;
 
@@ -63,7 +64,13 @@ public final class LeaderReturn {
     private volatile List<String> warnings = List.of();
 
     /** {@code isChanging} tells whether this node is changing the members or activating a version. */
-    public LeaderReturn(NodeConfig config, PeerNetwork network, Leadership leadership, BooleanSupplier isChanging) {
+    public LeaderReturn(
+            NodeConfig config,
+            PeerNetwork network,
+            Leadership leadership,
+            HandOver handOver,
+            BooleanSupplier isChanging) {
+        this.handOver = handOver;
         this.self = config.node();
         this.priority = config.network().priorities().of(self);
         this.delay = config.network().priorities().returnDelay();
@@ -175,6 +182,7 @@ public final class LeaderReturn {
     private @Nullable String whyNot(String node, List<String> active, long nowNanos) {
         String reason = offers.whyNot(node, active, nowNanos);
         reason = reason == null ? followers.whyNot(node) : reason;
+        reason = reason == null && handOver.isWorseOff(node) ? "its disk is slow, or its heap is full" : reason;
         return reason == null && followers.executedIndex(node) < dueIndex
                 ? "it is behind in executing the log"
                 : reason;

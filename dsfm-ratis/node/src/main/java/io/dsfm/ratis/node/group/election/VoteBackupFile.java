@@ -170,7 +170,7 @@ public final class VoteBackupFile implements AutoCloseable {
         return Digest64.append(Digest64.append(digest, slot.candidate()), slot.intact());
     }
 
-    /** Backs up a vote that Ratis has stored. The candidate learns of the vote only after this returns. */
+    /** Backs up a vote that Ratis is storing, or has stored. The candidate learns of the vote only after this returns. */
     synchronized void write(StoredVote vote) throws IOException {
         if (vote.isAfter(newest)) {
             // Ratis interrupts a candidate's threads when its election times out, which closes the channel.

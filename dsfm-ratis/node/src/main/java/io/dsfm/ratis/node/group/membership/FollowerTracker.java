@@ -35,6 +35,7 @@ public final class FollowerTracker {
 
     private final Map<String, Report> reports = new HashMap<>();
     private final Map<String, DiskReport> disks = new HashMap<>();
+    private final Map<String, Long> syncMillis = new HashMap<>();
     private final Set<String> disconnected = new HashSet<>();
     private final Set<String> neverConnected = new HashSet<>();
     /** The order in which followers first reported. The longest-connected follower has the warmest JVM. */
@@ -98,6 +99,7 @@ public final class FollowerTracker {
     public synchronized void onLinkDown(String node) {
         reports.remove(node);
         disks.remove(node);
+        syncMillis.remove(node);
         arrivals.remove(node);
         disconnected.add(node);
     }
@@ -115,6 +117,16 @@ public final class FollowerTracker {
 
     public synchronized void onDisk(String node, boolean isSlow, long nowNanos) {
         disks.put(node, new DiskReport(isSlow, nowNanos));
+    }
+
+    /** Records the usual time of a node's fsyncs, or 0 if it does not report that. */
+    public synchronized void onSyncTime(String node, long millis) {
+        syncMillis.put(node, millis);
+    }
+
+    /** Returns 0 if it is unknown. */
+    public synchronized long syncMillis(String node) {
+        return syncMillis.getOrDefault(node, 0L);
     }
 
     /** Whether the node has just reported, and its disk is not slow. Versions up to 1.1 never report a slow disk. */
