@@ -62,7 +62,9 @@ record Bug(String name, List<Change> changes, String test, List<String> options,
         boolean isCase = fields.containsKey("case");
         List<String> options = isCase
                 ? List.of("-Ddsfm.cases=" + fields.get("case"), SHORT_BOUND)
-                : Stream.ofNullable(fields.get("option")).toList();
+                : Stream.ofNullable(fields.get("option"))
+                        .flatMap(text -> Stream.of(text.split(" ", -1)))
+                        .toList();
         return new Bug(
                 fields.get("bug"),
                 changes,

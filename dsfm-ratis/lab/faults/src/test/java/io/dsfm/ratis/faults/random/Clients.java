@@ -39,7 +39,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load: an old session and a changing one, with keys, retries, timers, queries and subscriptions, as the plan enables them.
+ * The load: an old session, a changing one and an impatient one, with keys, retries, timers, queries and subscriptions, as the plan enables them.
  *
  * <p>Threading: the load has its own thread; any thread may submit.
  */
@@ -52,6 +52,9 @@ final class Clients implements AutoCloseable {
 
     private static final Duration TICK = Duration.ofMillis(28);
     private static final int IN_FLIGHT_MAX = 48;
+
+    /** One client's deadlines pass at all stages of a failover, so that its "not executed" is put to the test. */
+    private static final long IMPATIENT_MILLIS_MAX = 4_000;
 
     /** A run that takes longer is waiting for something, and gets a light load, to save CPU time. */
     private static final int FULL_LOAD_TICKS = 250;
@@ -70,6 +73,7 @@ final class Clients implements AutoCloseable {
     private final Bugs bugs;
     private final Results results;
     private final Disturbances disturbances;
+    private final Isolation isolation;
     private final Console console;
     private final Set<Long> closed = ConcurrentHashMap.newKeySet();
     private final Random random;
@@ -85,7 +89,15 @@ final class Clients implements AutoCloseable {
     private volatile @Nullable GroupClient old;
     private volatile boolean isStopped;
 
-    Clients(Plan plan, Hosts hosts, Application application, Bugs bugs, Results results, Disturbances disturbances) {
+    Clients(
+            Plan plan,
+            Hosts hosts,
+            Application application,
+            Bugs bugs,
+            Results results,
+            Disturbances disturbances,
+            Isolation isolation) {
+        this.isolation = isolation;
         this.plan = plan;
         this.hosts = hosts;
         this.application = application;
@@ -186,6 +198,7 @@ final class Clients implements AutoCloseable {
 
     private void runLoad() {
         GroupClient changing = newClient();
+        GroupClient impatient = newClient();
         CompletableFuture<?> query = CompletableFuture.completedFuture(null);
         for (long tick = 1; !isStopped; tick++) {
             boolean isLight = tick > FULL_LOAD_TICKS;
@@ -202,6 +215,10 @@ final class Clients implements AutoCloseable {
             }
             if (inFlight.get() < IN_FLIGHT_MAX) {
                 List.of(old, old, changing).forEach(client -> track(write(client, flag(Trait.PROBES, Call.PROBE))));
+                if (tick % 4 == 2) {
+                    Duration deadline = Duration.ofMillis(random.nextLong(1, IMPATIENT_MILLIS_MAX));
+                    track(write(impatient, 0, SubmitOptions.DEFAULT.withDeadline(deadline)));
+                }
                 if (!keyed.isEmpty() && tick % 10 == 0) {
                     track(
                             plan.has(Trait.EXPIRY)
@@ -227,11 +244,15 @@ final class Clients implements AutoCloseable {
         Query.Builder query = Query.newBuilder().setQuery(ByteString.copyFrom(application.query(number, 0)));
         for (String node : hosts.leaders()) {
             Query.Builder own = query.clone();
+            Runnable onAnswer = plan.release() == NodeConfig.Release.LOCAL ? () -> {} : isolation.onQuery(node);
             read(
                     "a reader at " + node,
                     0,
                     () -> console.ask(node, id -> ClientFrame.newBuilder().setQuery(own.setCorrelationId(id)))
-                            .thenApply(frame -> frame.getAnswer().getAnswer().toByteArray()));
+                            .thenApply(frame -> {
+                                onAnswer.run();
+                                return frame.getAnswer().getAnswer().toByteArray();
+                            }));
         }
     }
 

@@ -26,12 +26,14 @@ final class Nemesis {
 
     private static final Set<Action> KEEPING_DOWN =
             Set.of(Action.KILL, Action.POWER_CUT, Action.RESTART, Action.RESTART_ALL);
+    private static final Set<Action> PARTITIONS = Set.of(Action.PARTITION, Action.ONE_WAY_PARTITION);
     private static final Set<Action> PASSING = Set.of(Action.FULL_DISK, Action.RESTART_ALL);
 
     private record Fault(Step step, String node) {}
 
     private final Hosts hosts;
     private final Disturbances disturbances;
+    private final Isolation isolation;
     private final Coverage coverage;
     private final List<Fault> faults = new ArrayList<>();
     /** The only node whose files get damaged, so that a quorum stays intact. */
@@ -39,7 +41,8 @@ final class Nemesis {
 
     private final Set<Action> damage = EnumSet.noneOf(Action.class);
 
-    Nemesis(Hosts hosts, Disturbances disturbances, Coverage coverage) {
+    Nemesis(Hosts hosts, Disturbances disturbances, Isolation isolation, Coverage coverage) {
+        this.isolation = isolation;
         this.hosts = hosts;
         this.disturbances = disturbances;
         this.coverage = coverage;
@@ -162,6 +165,11 @@ final class Nemesis {
                 .collect(Collectors.toSet()));
         List<String> endpoints =
                 Stream.concat(hosts.all().stream(), Stream.of(Clients.ENDPOINT)).toList();
+        List<String> cutOff = faults.stream()
+                .filter(fault -> PARTITIONS.contains(fault.step.action()))
+                .map(Fault::node)
+                .toList();
+        isolation.keepOnly(cutOff);
         synchronized (hosts.links()) {
             for (String from : endpoints) {
                 for (String to : endpoints) {
@@ -173,6 +181,7 @@ final class Nemesis {
                 }
             }
         }
+        isolation.add(cutOff);
     }
 
     /** Clients can still reach a node behind a one-way partition, and behind half of the full ones. */

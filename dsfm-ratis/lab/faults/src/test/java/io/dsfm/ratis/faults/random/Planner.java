@@ -361,7 +361,8 @@ final class Planner {
         return switch (action) {
             case RESTART_ALL, OVERLOAD, BULK_CLIENT, SLOW_SNAPSHOTS, LONG_LINKS -> Target.ALL;
             // Replicas store the same data, so their disks tend to fill up together.
-            case FULL_DISK, LITTLE_SPACE, SLOW_FSYNC -> chance(35) ? Target.ALL : pick(List.of(Target.values()));
+            case FULL_DISK, LITTLE_SPACE -> chance(35) ? Target.ALL : pick(List.of(Target.values()));
+            case SLOW_FSYNC -> chance(35) ? Target.ALL : pick(List.of(Target.LEADER, Target.FOLLOWER, Target.LEADER));
             case KILL, POWER_CUT, SNAPSHOT, FSYNC_SPIKES -> pick(List.of(Target.values()));
             default -> chance(60) ? Target.LEADER : Target.FOLLOWER;
         };

@@ -45,6 +45,9 @@ final class Run {
     private static final int AFTERMATH_ROUNDS = 5;
     private static final Duration ROUND_INTERVAL = Duration.ofSeconds(1);
 
+    /** These would use up the capacity or the spare node that the later checks need. */
+    private static final Set<Action> ENDING_WITH_SCHEDULE = Set.of(Action.OVERLOAD, Action.BULK_CLIENT, Action.LEAK);
+
     private final Plan plan;
     private final Promise promise;
     private final Coverage coverage = Coverage.begin();
@@ -75,8 +78,9 @@ final class Run {
         this.results = new Results(application, new Durability(plan, hosts, this::report)::onShown);
         this.disturbances = new Disturbances(plan, hosts, this::report);
         this.voters = new VoterAgreement(hosts, this::report);
-        this.nemesis = new Nemesis(hosts, disturbances, coverage);
-        this.clients = new Clients(plan, hosts, application, bugs, results, disturbances);
+        Isolation isolation = new Isolation(this::report);
+        this.nemesis = new Nemesis(hosts, disturbances, isolation, coverage);
+        this.clients = new Clients(plan, hosts, application, bugs, results, disturbances, isolation);
         this.links = new LongLinks(hosts.links(), plan.seed());
         this.conditions = new Conditions(hosts, nemesis, clients, bugs, links, coverage);
         this.administration = new Administration(plan, hosts, application, results, disturbances, coverage);
@@ -158,7 +162,7 @@ final class Run {
         }
         slowDownFollowers();
         runSchedule();
-        conditions.end(condition -> condition == Action.OVERLOAD || condition == Action.BULK_CLIENT);
+        conditions.end(ENDING_WITH_SCHEDULE::contains);
         slowDownFollowers();
         liveness.checkServesOrIsNotReady();
         if (promise.remedy() != Remedy.HOPELESS) {
@@ -297,6 +301,7 @@ final class Run {
         if (!liveness.serves(Check.PROGRESS, 1, 0)) {
             return false;
         }
+        bugs.pace.fastNode = ""; // a learner that is slower than the load never catches up
         return liveness.finishes(change, administration.begin(change, nemesis.targetsOf(change)));
     }
 
@@ -341,6 +346,8 @@ final class Run {
     private void applyRemedy() {
         if (promise.remedy() != Remedy.NONE) {
             bugs.stopMarking();
+            // Each marked input in the log needs its own decision, and each decision several restores.
+            conditions.end(condition -> condition == Action.SLOW_SNAPSHOTS);
         }
         Predicate<Bug> isFixed =
                 bug -> remedyFor(bug) == Remedy.FIXED_JAR || (remedyFor(bug) == Remedy.DECISION && !bug.isInInput());

@@ -100,7 +100,9 @@ record Safety(
             return false;
         }
         try {
-            return !new BackupReader(backup.bytes().newInput()).header().isKnownToRestore();
+            // A node vouches for a service's snapshots untried, since they come from no code of the user's.
+            return plan.has(Trait.SERVICE)
+                    || !new BackupReader(backup.bytes().newInput()).header().isKnownToRestore();
         } catch (IOException e) {
             return false;
         }
