@@ -101,7 +101,7 @@ final class Admission {
 
     /** About how long an admitted call waits for its execution. */
     synchronized long lagNanos(long nowNanos) {
-        double calls = Math.min(backlog.calls() + queue.calls(), SHARE_MAX * callsMax(nowNanos));
+        double calls = Math.min((double) backlog.calls() + queue.calls(), SHARE_MAX * callsMax(nowNanos));
         long predictedNanos = (long) ((calls + 1) * backlog.nanosPerCall(nowNanos));
         // A longer wait was a pause, or the burst that began the overload.
         long seenNanos = Math.min(sojournNanos + backlog.waitedNanos(), EXCESS * TARGET_NANOS);
