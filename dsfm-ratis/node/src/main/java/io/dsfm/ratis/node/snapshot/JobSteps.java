@@ -172,6 +172,10 @@ final class JobSteps {
         }
         // If the instance has a rollback pending, this value keeps the snapshot from being published.
         long truncations = execution.feed().truncationsUndoneBy(instance.ordinal());
+        // Read second: a restore counts as a truncation before the instance has given up its old state.
+        if (execution.isLoading()) {
+            throw new ObsoleteException("the instance's state is being replaced");
+        }
         long rebuilds = instance.rebuilds();
         return new Origin(
                 new EntryId(replica.lastTerm(), replica.lastIndex()),
