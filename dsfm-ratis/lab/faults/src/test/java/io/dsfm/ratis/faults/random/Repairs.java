@@ -46,7 +46,9 @@ record Repairs(Plan plan, Hosts hosts, Coverage coverage, Consumer<Violation> re
                         || spreadsThroughSnapshots()
                         || disk.isDamaged()
                         || hasStarved(node);
-            case Coverage.SNAPSHOT_DAMAGED, Coverage.REJOINING -> disk.isDamaged();
+            case Coverage.SNAPSHOT_DAMAGED -> disk.isDamaged();
+            // A founder that starts late joins a group that has not had a term yet.
+            case Coverage.REJOINING -> disk.isDamaged() || event.message().contains(", term=0, ");
             case Coverage.FELL_BACK -> disk.isDamaged() || spreadsThroughSnapshots() || hasBugOutsideCalls(node);
             case Coverage.STOPPED_COMPACTING ->
                 spreadsThroughSnapshots() || plan.bugs().stream().anyMatch(bug -> !bug.isInCall());

@@ -151,11 +151,11 @@ final class Run {
             links.send(message);
         });
         plan.founders().forEach(hosts::supervise);
+        Threads.start(this::sample); // a busy machine also explains elections before the first result
         if (!liveness.serves(Check.PROGRESS, 1, 0) || !liveness.catchesUp()) {
             return;
         }
         Threads.start(this::watch);
-        Threads.start(this::sample);
         clients.start();
         if (!beginConditions()) {
             return;
