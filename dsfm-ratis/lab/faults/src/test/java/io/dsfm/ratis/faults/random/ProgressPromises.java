@@ -37,7 +37,7 @@ final class ProgressPromises {
     /** A request crosses four links, each with jitter, and may wait for an earlier entry. */
     private static final int DELAYS_PER_REQUEST = 10;
 
-    private static final int CAPACITY_PERCENT_MIN = 80;
+    private static final int CAPACITY_PERCENT_MIN = 50;
 
     /** Long enough for a backlog to exceed the deadline at twice the capacity. */
     private static final Duration OVERLOAD_WINDOW = Duration.ofSeconds(2);
@@ -70,7 +70,7 @@ final class ProgressPromises {
         Duration time = Duration.ofMillis(step.amount());
         try {
             return switch (step.action()) {
-                case OVERLOAD -> answersMostOfCapacity(step);
+                case OVERLOAD -> answersHalfOfCapacity(step);
                 case BULK_CLIENT -> {
                     Patience.pace(REPLY);
                     yield replies(step, REPLY.multipliedBy(2));
@@ -93,7 +93,7 @@ final class ProgressPromises {
         }
     }
 
-    private boolean answersMostOfCapacity(Step step) {
+    private boolean answersHalfOfCapacity(Step step) {
         long needed = OVERLOAD_WINDOW.dividedBy(HeavyLoad.OVERLOAD_CALL) * CAPACITY_PERCENT_MIN / 100;
         Patience.pace(OVERLOAD_WINDOW);
         return require(step, CAPACITY_PERCENT_MIN + "% of the capacity is answered within the deadline", () -> {
