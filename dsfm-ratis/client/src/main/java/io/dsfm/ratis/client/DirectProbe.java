@@ -16,7 +16,7 @@ final class DirectProbe implements NodeLink.Listener {
 
     private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A client outside the group's network needs its tunnel for good. */
+    /** A client outside the group's network needs its tunnel permanently. */
     private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(16);
 
     interface Opener {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Estimates the average time per result while there is work. It leaves the longest samples out, so that a pause does not pass
+ * Estimates the average time per result while there is work. It ignores the longest samples, so that a pause does not pass
  * for slow calls.
  *
  * <p>Threading: one thread at a time.
