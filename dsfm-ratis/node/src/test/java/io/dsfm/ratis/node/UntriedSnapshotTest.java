@@ -64,6 +64,34 @@ final class UntriedSnapshotTest {
     }
 
     @Test
+    void nodesDoNotWaitForASnapshotThatNeedsTheirResults() throws Exception {
+        group = new TestGroup(directory, "a", "a", "a")
+                .with(bugs.catalog())
+                .with(new NodeConfig.Arbitration("majority", NodeConfig.Dispute.HALT, Duration.ofSeconds(2)))
+                .with(NodeConfig.Snapshots.DEFAULT)
+                .start();
+        group.lead("n1");
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+        submitNext();
+        compactAll();
+        compactAll();
+        bugs.fixAll();
+
+        try (GroupClient client = group.client()) {
+            await(client.submit(LedgerMachine.input("opens the session")));
+            long lastIndex = group.status("n1").getLastLogIndex();
+            group.stop("n2");
+            group.stop("n3");
+            var pending = client.submit(LedgerMachine.input("pending"));
+            eventually("the input is in the log", () -> group.status("n1").getLastLogIndex() > lastIndex);
+            group.launch("n2", bugs.catalog());
+            group.launch("n3", bugs.catalog());
+
+            assertThat(ByteBuffer.wrap(await(pending).reply()).getLong()).isEqualTo(inputs + 2);
+        }
+    }
+
+    @Test
     void aHealthyNodeKeepsOnlyTheLogSinceItsLastRestore() throws Exception {
         start("a", NodeConfig.Snapshots.DEFAULT);
         compactAll();

@@ -282,7 +282,7 @@ public final class NodeRebuild {
      * because the replay may be long.
      */
     private boolean tryFallBack(long neededIndex) {
-        if (!execution.isUnloaded() || !store.isRefused(store.latestEntry()) || !loader.mayReplaceRefused()) {
+        if (!mayFallBack()) {
             return false;
         }
         snapshots.retention.putBack();
@@ -302,6 +302,10 @@ public final class NodeRebuild {
             }
         }
         return false;
+    }
+
+    private boolean mayFallBack() {
+        return execution.isUnloaded() && store.isRefused(store.latestEntry()) && loader.mayReplaceRefused();
     }
 
     /** A node whose instances have all stopped, and whose snapshots are damaged, is in the same state as one that started so. */
@@ -356,7 +360,8 @@ public final class NodeRebuild {
     /** The snapshot is stored only once an instance has restored it, because the node could not restart otherwise. */
     private void restoreFrom(String source, long index) throws IOException {
         transfer = new WriteControl(true);
-        SnapshotStore.Temporary copy = peers.fetch(source, index, transfer, this::isPointless);
+        SnapshotStore.Temporary copy = peers.fetch(
+                source, index, transfer, this::isPointless, () -> mayFallBack() && checkpoints.lacksMajority());
         try {
             SnapshotHandle sealed = store.seal(copy);
             loader.reload(() -> isStopped, restore -> {

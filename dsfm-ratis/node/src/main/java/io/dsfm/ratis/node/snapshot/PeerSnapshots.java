@@ -112,11 +112,19 @@ public final class PeerSnapshots {
 
     /** Waits until the member has its snapshot and this node knows it to be committed. */
     SnapshotFetch await(String node, long index, BooleanSupplier isPointless) throws IOException {
+        return await(node, index, isPointless, () -> false);
+    }
+
+    private SnapshotFetch await(String node, long index, BooleanSupplier isPointless, BooleanSupplier isBlocked)
+            throws IOException {
         long startNanos = System.nanoTime();
         EntryId entry = ask(node, index, isPointless);
         while (entry.index() < index || feed.committed().index() < entry.index()) {
             if (isPointless.getAsBoolean() || System.nanoTime() - startNanos > SnapshotTurns.TURN_NANOS_MAX) {
                 throw new IOException("gave up waiting for the snapshot of " + node);
+            }
+            if (entry.index() < index && isBlocked.getAsBoolean()) {
+                throw new IOException("the snapshot of " + node + " waits for results that need this node");
             }
             LockSupport.parkNanos(this, POLL_NANOS);
             entry = ask(node, index, isPointless);
@@ -125,10 +133,15 @@ public final class PeerSnapshots {
                 new SnapshotTurns.Source(node, entry), request -> PeerRequests.ask(network, node, request), () -> {});
     }
 
-    /** Waits for the member's snapshot, and copies it. The caller discards the copy. */
-    SnapshotStore.Temporary fetch(String node, long index, WriteControl control, BooleanSupplier isPointless)
+    /**
+     * Waits for the member's snapshot, and copies it. The caller discards the copy.
+     *
+     * @param isBlocked whether the member cannot finish a new snapshot without this node
+     */
+    SnapshotStore.Temporary fetch(
+            String node, long index, WriteControl control, BooleanSupplier isPointless, BooleanSupplier isBlocked)
             throws IOException {
-        SnapshotFetch source = await(node, index, isPointless);
+        SnapshotFetch source = await(node, index, isPointless, isBlocked);
         SnapshotStore.Temporary copy = store.copyTemporary(source, control);
         try {
             SnapshotFile.read(
