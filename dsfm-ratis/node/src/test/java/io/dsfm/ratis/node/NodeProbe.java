@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.election.VoteRule.Verdict;
 import io.dsfm.ratis.raft.Membership;
@@ -41,6 +42,8 @@ public record NodeProbe(DsfmNode node) {
         }
         long index = log.commitIndex();
         List<String> nodes = members.votersInForce().stream().sorted().toList();
-        return members.areCurrent() ? Optional.of(new Voters(index, nodes)) : Optional.empty();
+        // Ratis adopts a received snapshot's index a moment before its voters.
+        boolean isInLog = node.parts().log().reader().termAt(index) != UncommittedTail.NO_TERM;
+        return isInLog && members.areCurrent() ? Optional.of(new Voters(index, nodes)) : Optional.empty();
     }
 }

@@ -51,6 +51,7 @@ final class Clients implements AutoCloseable {
     private static final String ABSENT = "absent";
 
     private static final Duration TICK = Duration.ofMillis(28);
+    private static final Duration IDLE_TIME = Duration.ofMillis(200);
     private static final int IN_FLIGHT_MAX = 48;
 
     /** One client's deadlines pass at all stages of a failover, so that its "not executed" is put to the test. */
@@ -87,6 +88,8 @@ final class Clients implements AutoCloseable {
     private volatile @Nullable Subscriber own;
     private volatile @Nullable String changedRetry;
     private volatile @Nullable GroupClient old;
+    private volatile @Nullable GroupClient impatient;
+    private volatile boolean isPaused;
     private volatile boolean isStopped;
 
     Clients(
@@ -135,6 +138,7 @@ final class Clients implements AutoCloseable {
     /** Starts the load and the subscribers. */
     void start() {
         old = connect(OLD_CLIENT, ENDPOINT);
+        impatient = newClient();
         boolean areSlow = plan.has(Trait.SLOW_SUBSCRIBERS);
         subscribeAtEachNode(areSlow);
         if (plan.has(Trait.PRIVATE_EVENTS)) {
@@ -198,7 +202,6 @@ final class Clients implements AutoCloseable {
 
     private void runLoad() {
         GroupClient changing = newClient();
-        GroupClient impatient = newClient();
         CompletableFuture<?> query = CompletableFuture.completedFuture(null);
         for (long tick = 1; !isStopped; tick++) {
             boolean isLight = tick > FULL_LOAD_TICKS;
@@ -213,11 +216,10 @@ final class Clients implements AutoCloseable {
             if (plan.has(Trait.QUERIES) && tick % 16 == 4) {
                 readAtEachLeader(tick);
             }
-            if (inFlight.get() < IN_FLIGHT_MAX) {
+            if (inFlight.get() < IN_FLIGHT_MAX && !isPaused) {
                 List.of(old, old, changing).forEach(client -> track(write(client, flag(Trait.PROBES, Call.PROBE))));
                 if (tick % 4 == 2) {
-                    Duration deadline = Duration.ofMillis(random.nextLong(1, IMPATIENT_MILLIS_MAX));
-                    track(write(impatient, 0, SubmitOptions.DEFAULT.withDeadline(deadline)));
+                    writeImpatiently(random.nextLong(1, IMPATIENT_MILLIS_MAX));
                 }
                 if (!keyed.isEmpty() && tick % 10 == 0) {
                     track(
@@ -256,10 +258,28 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    /** Returns when a group that serves is in the middle of a call. */
-    void beginLongCall() {
+    private void writeImpatiently(long deadlineMillis) {
+        track(write(impatient, 0, SubmitOptions.DEFAULT.withDeadline(Duration.ofMillis(deadlineMillis))));
+    }
+
+    /** Runs a fault in the middle of a call. The deadlines of the inputs behind that call pass during the failover. */
+    void strikeMidCall(Runnable fault) {
         track(write(old, Call.TAKES_LONG));
+        for (long millis = Call.LONG_CALL.toMillis() / 3; millis < IMPATIENT_MILLIS_MAX; millis *= 2) {
+            writeImpatiently(millis);
+        }
         Patience.pace(Call.LONG_CALL.dividedBy(4));
+        fault.run();
+    }
+
+    /** Runs a fault while no input is in flight, so that nothing but the check of its leadership holds back a leader's answer. */
+    void strikeWhileIdle(Runnable fault) {
+        isPaused = true;
+        Threads.await(IDLE_TIME, () -> inFlight.get() == 0);
+        fault.run();
+        readAtEachLeader(0);
+        Patience.pace(TICK);
+        isPaused = false;
     }
 
     private void track(CompletableFuture<?> request) {

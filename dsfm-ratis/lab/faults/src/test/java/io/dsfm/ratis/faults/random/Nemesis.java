@@ -87,6 +87,14 @@ final class Nemesis {
         }
     }
 
+    /** Partitions these nodes from all others until they are healed. Clients can still reach them. */
+    void cutOff(List<String> nodes) {
+        Step partition = new Step(0, Step.ON_RECOVERY, Action.PARTITION, Target.FOLLOWER, 0, 0, null);
+        coverage.note("cutting off " + nodes);
+        nodes.forEach(node -> faults.add(new Fault(partition, node)));
+        apply();
+    }
+
     private void damage(Step step, String node) {
         damaged = node;
         damage.add(step.action());

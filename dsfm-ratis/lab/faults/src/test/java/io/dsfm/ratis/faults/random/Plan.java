@@ -43,7 +43,7 @@ record Plan(long seed, Layout layout, String policy, Release release, int voters
         RESTARTS_UNHEALED(30),
         /** The permanent faults last long enough for backoffs to grow. */
         LONG_AFTERMATH(50),
-        /** Each fault strikes while an input is in the log, but has no result yet. */
+        /** Most faults strike while an input is in the log, but has no result yet. */
         STRIKES_MID_CALL(80),
         NEW_SESSIONS(50),
         KEYS(50),

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 record Rotation(
         Plan plan,
         Hosts hosts,
+        Nemesis nemesis,
         Clients clients,
         Administration administration,
         Liveness liveness,
@@ -45,8 +46,24 @@ record Rotation(
             if (!leads(node) || !liveness.serves(Check.ROTATION, 1, 0) || !firesTimer(node)) {
                 return false;
             }
+            if (turn < nodes.size() && !servesWithBareMajority(nodes, turn)) {
+                return false;
+            }
         }
         return true;
+    }
+
+    /** Each node must also count towards a quorum. The leader's majority includes its successor. */
+    private boolean servesWithBareMajority(List<String> nodes, int leader) {
+        if (!plan.bugs().isEmpty() || nodes.size() < plan.voters() || !nemesis.afflicted().isEmpty()) {
+            return true;
+        }
+        List<String> fromLeader = new ArrayList<>(nodes);
+        Collections.rotate(fromLeader, -leader);
+        nemesis.cutOff(fromLeader.subList(nodes.size() / 2 + 1, nodes.size()));
+        boolean serves = liveness.serves(Check.ROTATION, 1, 0);
+        nemesis.healAllBut(0);
+        return serves;
     }
 
     private boolean leads(String node) {

@@ -223,7 +223,7 @@ final class Run {
                 && liveness.endsMemberChange(Check.ROTATION)
                 && liveness.catchesUp()) {
             voters.sample(); // the next leader's first entry names the voters again
-            new Rotation(plan, hosts, clients, administration, liveness, application, results, this::report).run();
+            new Rotation(plan, hosts, nemesis, clients, administration, liveness, application, results, this::report).run();
         }
     }
 
@@ -254,10 +254,14 @@ final class Run {
     }
 
     private void inject(Step fault) {
-        if (plan.has(Trait.STRIKES_MID_CALL)) {
-            clients.beginLongCall();
+        Runnable injection = () -> nemesis.inject(fault);
+        if (fault.strikesWhileIdle()) {
+            clients.strikeWhileIdle(injection);
+        } else if (plan.has(Trait.STRIKES_MID_CALL)) {
+            clients.strikeMidCall(injection);
+        } else {
+            injection.run();
         }
-        nemesis.inject(fault);
     }
 
     private void healUntil(long startMillis, long atMillis) {

@@ -124,6 +124,11 @@ record Step(
         return (int) Math.round(action.least * Math.pow((double) action.most / action.least, exponent));
     }
 
+    /** A third of the faults meet a group that has no input in flight. */
+    boolean strikesWhileIdle() {
+        return dice % 3 == 0;
+    }
+
     boolean isInSchedule() {
         return atMillis != FROM_START && atMillis != ON_RECOVERY;
     }
