@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node;
 
+import java.util.function.Consumer;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.Eras;
@@ -65,8 +67,11 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
         stream.doubtHistoryWhile(() -> Eras.followsLostHistory(storage.log().term()));
         ResultPublisher publisher = new ResultPublisher(stream, settings(config));
         publisher.register(metrics);
-        ReleaseAgent release = new ReleaseAgent(
-                instances, feed, rules, alarm, publisher, System::nanoTime, stored.recovery()::acknowledge, fatal);
+        // At committed, no result relies on an acknowledgement, so the release thread need not wait for the disk.
+        Consumer<EntryId> acknowledge =
+                ReleaseRules.level(config) == ReleaseLevel.COMMITTED ? entry -> {} : stored.recovery()::acknowledge;
+        ReleaseAgent release =
+                new ReleaseAgent(instances, feed, rules, alarm, publisher, System::nanoTime, acknowledge, fatal);
         digests.leadsWhile(release::isLeader);
         QueryRunner queries = new QueryRunner(instances, feed, release.cycle(), rules.arbiter(), System::nanoTime);
         LeadLimit leadLimit = new LeadLimit(

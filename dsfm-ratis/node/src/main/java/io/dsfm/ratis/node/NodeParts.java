@@ -433,6 +433,8 @@ final class NodeParts {
             execution.stream().stop();
             snapshotParts.snapshots().awaitJob();
             versions.change().archive();
+            stored.recovery().close();
+            stored.lastCalls().close();
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

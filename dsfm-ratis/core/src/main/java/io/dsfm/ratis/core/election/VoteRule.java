@@ -114,7 +114,7 @@ public class VoteRule {
     }
 
     /**
-     * Like {@link #unclean}, when the last value of {@link #toRecord} is known. A memory-mapped file preserves that
+     * Like {@link #unclean}, when the last value of {@link #toRecord} is known. An unsynced file preserves that
      * value across a process crash, but not across a power failure.
      */
     public static VoteRule uncleanWithRecord(EntryId lastReported) {

@@ -177,7 +177,7 @@ final class CallMarker implements MachineCall.Listener {
     @Nullable
     Sample sample() {
         long number = edges.get();
-        if (!isInCall(number)) {
+        if (!isInCall(number) || gate.slot.isWriting()) {
             return null;
         }
         Sample sample = new Sample(this, number, replica().call(kind), task, query);

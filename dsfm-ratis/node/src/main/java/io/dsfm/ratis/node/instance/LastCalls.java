@@ -1,11 +1,12 @@
 package io.dsfm.ratis.node.instance;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.dsfm.ratis.core.base.machine.MachineCall;
-import io.dsfm.ratis.support.disk.MappedFiles;
+import io.dsfm.ratis.support.disk.RecordFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.MappedByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,16 +15,25 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which call each instance is in, in a memory-mapped file. After a crash of the process, the node thus knows in
- * which call it died. The layout is that of version 1.0, which also recorded the last finished call.
+ * Records which call each instance is in. After a crash of the process, the node thus knows in which call it died. The layout is that
+ * of version 1.0, which also recorded the last finished call.
  *
- * <p>Threading: each instance writes its own {@link Slot}, which costs a few memory stores per call.
+ * <p>A record costs two system calls, so a busy instance records only a few calls per tick. After a start, it also records every call for
+ * a while, from its last record on. A crash that recurs is therefore found one restart later.
+ *
+ * <p>Threading: each instance writes its own {@link Slot}.
  */
 public final class LastCalls {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LastCalls.class);
     private static final String FILE = "last-calls";
     /** Two cache lines, so that no two instances share one. The header has the same size. */
     private static final int SLOT_BYTES = 128;
+
+    private static final int CALLS_PER_TICK = 40;
+
+    /** More than an instance executes between two ticks, and than its clients resend. */
+    private static final int CALLS_AFTER_START = 20_000;
 
     // The header.
 
@@ -64,7 +74,7 @@ public final class LastCalls {
      */
     public record Crash(MachineCall call, boolean isRepeated, boolean isSuspect) {}
 
-    private final ByteBuffer file;
+    private final RecordFile file;
     private final int instances;
     private final List<Slot> slots = new ArrayList<>();
     private final List<Crash> crashes = new ArrayList<>();
@@ -73,16 +83,61 @@ public final class LastCalls {
     /** The record of one instance, or of one long query at a time. */
     public static final class Slot {
 
+        private final RecordFile file;
+        private final int offset;
         private final ByteBuffer bytes;
 
-        private Slot(ByteBuffer bytes) {
+        /** The entry of the previous process's last record. */
+        private final long resumedIndex;
+
+        private int startInputsLeft = CALLS_AFTER_START;
+        private int startQueriesLeft = CALLS_AFTER_START;
+        private volatile int tickCallsLeft = CALLS_PER_TICK;
+        private volatile boolean isFileInCall;
+        private volatile boolean isWriting;
+
+        private Slot(RecordFile file, int offset, ByteBuffer bytes) {
+            this.file = file;
+            this.offset = offset;
             this.bytes = bytes;
+            this.resumedIndex = bytes.getLong(CURRENT + INDEX);
         }
 
         void onEnter(MachineCall.Kind kind, long term, long index, long position, long sequence) {
             put(CURRENT, term, index, position, sequence);
             bytes.putLong(IS_SUSPECT, 0);
             bytes.putLong(STATE, kind == MachineCall.Kind.INPUT ? INPUT : TIMER);
+            if (startInputsLeft > 0 && index >= resumedIndex) {
+                startInputsLeft--;
+                writeInCall();
+            } else if (isSampled()) {
+                writeInCall();
+            }
+        }
+
+        /** A lost update only records another call. */
+        private boolean isSampled() {
+            int left = tickCallsLeft;
+            if (left > 0) {
+                tickCallsLeft = left - 1;
+            }
+            return left > 0 || isFileInCall;
+        }
+
+        private void writeInCall() {
+            isWriting = true;
+            write();
+            isWriting = false;
+        }
+
+        /** Whether the instance is waiting for the disk, which is not its call's fault. Any thread. */
+        boolean isWriting() {
+            return isWriting;
+        }
+
+        /** Lets more calls be recorded. Any thread. */
+        void onTick() {
+            tickCallsLeft = CALLS_PER_TICK;
         }
 
         /** A timer has the digest 0. */
@@ -95,6 +150,22 @@ public final class LastCalls {
         }
 
         void onQuery(long digest) {
+            putQuery(digest);
+            if (startQueriesLeft > 0) {
+                startQueriesLeft--;
+                write();
+            } else if (isSampled()) {
+                write();
+            }
+        }
+
+        /** Long queries are few, so each is recorded. */
+        void onLongQuery(long digest) {
+            putQuery(digest);
+            write();
+        }
+
+        private void putQuery(long digest) {
             put(CURRENT, 0, 0, digest, 0);
             bytes.putLong(IS_SUSPECT, 0);
             bytes.putLong(STATE, QUERY);
@@ -102,11 +173,29 @@ public final class LastCalls {
 
         void onIdle() {
             bytes.putLong(STATE, IDLE);
+            if (isFileInCall) {
+                write();
+            }
         }
 
         /** The current call is to blame if the process ends. Any thread. */
         void suspect() {
-            bytes.putLong(IS_SUSPECT, 1);
+            if (bytes.getLong(IS_SUSPECT) == 0) {
+                bytes.putLong(IS_SUSPECT, 1);
+                isFileInCall = true; // first, so that the end of the call is recorded too
+                write();
+            }
+        }
+
+        private synchronized void write() {
+            byte[] record = new byte[SLOT_BYTES];
+            bytes.get(0, record);
+            isFileInCall = ByteBuffer.wrap(record).getLong(STATE) != IDLE;
+            try {
+                file.write(offset, record);
+            } catch (IOException e) {
+                LOG.debug("cannot record the current call: {}", e.toString());
+            }
         }
 
         private void put(int at, long term, long index, long position, long sequence) {
@@ -136,7 +225,7 @@ public final class LastCalls {
             boolean isRepeated = call.equals(call(kind, CRASHED_BEFORE));
             boolean isSuspect = hasReport || bytes.getLong(IS_SUSPECT) != 0;
             put(CRASHED_BEFORE, call.term(), call.index(), call.position(), call.sequence());
-            onIdle();
+            bytes.putLong(STATE, IDLE);
             return new Crash(call, isRepeated, isSuspect);
         }
 
@@ -148,26 +237,38 @@ public final class LastCalls {
         }
     }
 
-    private LastCalls(ByteBuffer file, int instances) {
+    private LastCalls(RecordFile file, ByteBuffer content, int instances) {
         this.file = file;
         this.instances = instances;
-        for (int at = SLOT_BYTES; at + SLOT_BYTES <= file.capacity(); at += SLOT_BYTES) {
-            slots.add(new Slot(file.slice(at, SLOT_BYTES).order(ByteOrder.LITTLE_ENDIAN)));
+        for (int at = SLOT_BYTES; at + SLOT_BYTES <= content.limit(); at += SLOT_BYTES) {
+            slots.add(new Slot(file, at, content.slice(at, SLOT_BYTES).order(ByteOrder.LITTLE_ENDIAN)));
         }
     }
 
     /** Opens or creates the file. It keeps the slots of instances that are no longer configured. */
     public static LastCalls open(Path directory, int instances) throws IOException {
-        long minBytes = (1L + instances + QueryPool.RUNNING_MAX) * SLOT_BYTES;
-        MappedByteBuffer file = MappedFiles.map(directory.resolve(FILE), minBytes);
-        LastCalls calls = new LastCalls(file, instances);
-        calls.takeOver();
+        RecordFile file = RecordFile.open(directory.resolve(FILE), (1 + instances + QueryPool.RUNNING_MAX) * SLOT_BYTES);
+        byte[] bytes = file.read();
+        ByteBuffer content = ByteBuffer.allocateDirect(bytes.length + 2 * SLOT_BYTES)
+                .alignedSlice(SLOT_BYTES)
+                .put(bytes)
+                .flip();
+
+        LastCalls calls = new LastCalls(file, content, instances);
+        calls.takeOver(content);
+        content.get(0, bytes);
+        file.write(0, bytes);
         return calls;
     }
 
-    private void takeOver() {
-        file.putLong(COMPLETE_AFTER, INCOMPLETE);
-        boolean hasReport = new CrashReport(file.getLong(PID), file.getLong(START_MILLIS)).exists();
+    /** Later calls are not recorded. */
+    public void close() throws IOException {
+        file.close();
+    }
+
+    private void takeOver(ByteBuffer header) {
+        header.putLong(COMPLETE_AFTER, INCOMPLETE);
+        boolean hasReport = new CrashReport(header.getLong(PID), header.getLong(START_MILLIS)).exists();
         for (Slot slot : slots) {
             Crash crash = slot.takeCrash(hasReport);
             if (crash != null) {
@@ -177,8 +278,8 @@ public final class LastCalls {
                 fatalInput = OptionalLong.of(slot.inputDigest());
             }
         }
-        file.putLong(PID, CrashReport.OF_THIS_PROCESS.pid());
-        file.putLong(START_MILLIS, CrashReport.OF_THIS_PROCESS.startMillis());
+        header.putLong(PID, CrashReport.OF_THIS_PROCESS.pid());
+        header.putLong(START_MILLIS, CrashReport.OF_THIS_PROCESS.startMillis());
     }
 
     Slot slot(int ordinal) {

@@ -116,7 +116,7 @@ public final class QueryPool {
     private void run(LongQuery query, LastCalls.Slot slot, CompletableFuture<byte[]> answer)
             throws ExecutionException, InterruptedException {
         FrozenQueries.View view = awaitView(query);
-        slot.onQuery(query.digest());
+        slot.onLongQuery(query.digest());
         try {
             answer.complete(new QueryRun(query, view, slot, stall, threads).supervise(() -> isWanted(query)));
         } catch (Exception | Error e) {

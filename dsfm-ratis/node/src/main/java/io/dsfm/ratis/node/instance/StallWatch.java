@@ -74,6 +74,7 @@ public final class StallWatch {
     }
 
     public void tick(long nowNanos) {
+        gate.slot.onTick();
         CallMarker.Sample sample = instance.calls().sample();
         if (sample != null && watched != null && sample.marker().isIn(watched)) {
             watchedNanos += Math.min(nowNanos - lastTickNanos, TICK_NANOS_MAX);

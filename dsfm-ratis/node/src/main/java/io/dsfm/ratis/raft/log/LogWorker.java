@@ -254,6 +254,7 @@ final class LogWorker {
                 if (failure == null && background == null) {
                     synced.onClosed();
                 }
+                synced.close();
             }
         } finally {
             if (background != null) {

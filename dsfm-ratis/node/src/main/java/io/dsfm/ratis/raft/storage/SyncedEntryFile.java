@@ -2,12 +2,10 @@ package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.EntryId;
-import io.dsfm.ratis.support.disk.MappedFiles;
+import io.dsfm.ratis.support.disk.RecordFile;
 import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records how far the log has been fsynced, so that a starting node can tell a damaged end from a torn write.
  *
- * <p>The file is memory-mapped, because a second fsync for each write would double the latency. After a power failure it may
+ * <p>The file is not fsynced, because a second fsync for each write would double the latency. After a power failure it may
  * therefore name an earlier entry, but never one that was not durable.
  *
  * <p>Threading: the starting thread, and then the log worker. A rejoining node discards the record in between.
@@ -43,7 +41,7 @@ public final class SyncedEntryFile {
     private final Path path;
     private final ByteBuffer record = ByteBuffer.allocate(FILE_BYTES);
     private final CRC32C checksum = new CRC32C();
-    private @Nullable MappedByteBuffer file;
+    private @Nullable RecordFile file;
     private @Nullable EntryId synced;
 
     /** What a recorded entry says about the log. */
@@ -89,7 +87,7 @@ public final class SyncedEntryFile {
 
     /** Durably deletes a record that may be outdated. Call it only while the log takes no entries. */
     public void discard() throws IOException {
-        file = null;
+        close();
         synced = null;
         if (Files.deleteIfExists(path)) {
             DurableFile.force(Objects.requireNonNull(path.toAbsolutePath().getParent()));
@@ -133,20 +131,24 @@ public final class SyncedEntryFile {
 
     private void write(EntryId entry, long stamp) throws IOException {
         if (file == null) {
-            file = MappedFiles.map(path, FILE_BYTES);
+            file = RecordFile.open(path, FILE_BYTES);
         }
 
         record.clear().putLong(entry.term()).putLong(entry.index()).putLong(stamp);
-        file.put(0, record.putLong(checksumOf(record)), 0, FILE_BYTES);
+        file.write(0, record.putLong(checksumOf(record)).array());
     }
 
     private void force() throws IOException {
-        try {
-            if (file != null) {
-                file.force();
-            }
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+        if (file != null) {
+            file.force();
+        }
+    }
+
+    /** Releases the file. A later write opens it again. */
+    public void close() throws IOException {
+        if (file != null) {
+            file.close();
+            file = null;
         }
     }
 

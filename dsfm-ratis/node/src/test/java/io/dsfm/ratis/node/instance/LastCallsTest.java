@@ -43,4 +43,36 @@ final class LastCallsTest {
         assertThat(open().crashes()).containsExactly(new Crash(call(2, 8), false, true));
         assertThat(open().crashes()).isEmpty();
     }
+
+    @Test
+    void findsACrashOfABusyInstanceWhenItRecurs() throws IOException {
+        long fatal = 55_555;
+        executeUntil(open().slot(0), fatal);
+
+        LastCalls second = open();
+        assertThat(second.crashes()).isEmpty();
+        executeUntil(second.slot(0), fatal);
+
+        assertThat(open().crashes()).containsExactly(new Crash(call(2, fatal), false, false));
+    }
+
+    @Test
+    void recordsASuspectCallOfABusyInstanceAtOnce() throws IOException {
+        LastCalls.Slot slot = open().slot(0);
+        executeUntil(slot, 55_555);
+        slot.suspect();
+
+        assertThat(open().crashes()).containsExactly(new Crash(call(2, 55_555), false, true));
+    }
+
+    private static void executeUntil(LastCalls.Slot slot, long last) {
+        for (long position = 1; position < last; position++) {
+            if (position % 10_000 == 0) {
+                slot.onTick();
+            }
+            enter(slot, call(2, position));
+            slot.onIdle();
+        }
+        enter(slot, call(2, last));
+    }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * <p>The node writes its files sequentially, so everything before the position of a file's last fsync is durable. The
  * rest is zeroed, and the file is truncated to its size at that fsync. A file that was never fsynced through a channel
- * becomes empty. That includes memory-mapped files such as the node's acknowledgement record, which is only valid until
+ * becomes empty. That includes files such as the node's acknowledgement record, which is only valid until
  * the machine reboots anyway. Directory operations are treated as immediately durable, roughly as on a journaling file
  * system, so lost renames are not simulated.
  *

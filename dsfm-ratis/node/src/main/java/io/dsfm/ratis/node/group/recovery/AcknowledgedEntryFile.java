@@ -2,24 +2,22 @@ package io.dsfm.ratis.node.group.recovery;
 
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.support.disk.DamagedFiles;
-import io.dsfm.ratis.support.disk.MappedFiles;
+import io.dsfm.ratis.support.disk.RecordFile;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the newest entry that this node has acknowledged, in a memory-mapped file. The record survives a process
+ * Records the newest entry that this node has acknowledged, without an fsync. The record survives a process
  * crash but not a machine crash, so the file includes the kernel's boot id and is ignored after a reboot.
  *
  * <p>Writes alternate between two slots, each with a version and a checksum, so one slot is always intact.
  *
- * <p>Threading: one thread at a time. A write is only a few memory stores.
+ * <p>Threading: one thread at a time. A write may wait for the disk.
  */
 final class AcknowledgedEntryFile {
 
@@ -36,10 +34,11 @@ final class AcknowledgedEntryFile {
     private static final int INDEX_OFFSET = 24;
     private static final int CHECKSUM_OFFSET = 32;
 
-    private final MappedByteBuffer file;
+    private final RecordFile file;
+    private final ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);
     private long version;
 
-    private AcknowledgedEntryFile(MappedByteBuffer file) {
+    private AcknowledgedEntryFile(RecordFile file) {
         this.file = file;
     }
 
@@ -69,34 +68,35 @@ final class AcknowledgedEntryFile {
      * @param first the initial value; null if it is unknown what the node has acknowledged
      */
     static AcknowledgedEntryFile start(Path directory, @Nullable EntryId first, byte[] bootId) throws IOException {
-        MappedByteBuffer file = MappedFiles.map(directory.resolve(FILE), FILE_BYTES);
+        RecordFile file = RecordFile.open(directory.resolve(FILE), FILE_BYTES);
         AcknowledgedEntryFile record = new AcknowledgedEntryFile(file);
-        int newest = newestSlot(file);
-        record.version = newest < 0 ? 0 : file.getLong(slot(newest));
+        ByteBuffer earlier = ByteBuffer.wrap(file.read());
+        int newest = newestSlot(earlier);
+        record.version = newest < 0 ? 0 : earlier.getLong(slot(newest));
         // Overwrite both slots before the boot id, because the boot id makes their content valid.
         record.write(first);
         record.write(first);
-        file.put(0, padded(bootId));
+        file.write(0, padded(bootId));
         file.force();
         return record;
     }
 
     /** Records an upper bound on this node's acknowledgements, or null if there is no known bound. */
-    void write(@Nullable EntryId entry) {
+    void write(@Nullable EntryId entry) throws IOException {
         version++;
-        int at = slot((int) (version & 1));
         long kind = entry == null ? UNKNOWN : KNOWN;
         long term = entry == null ? 0 : entry.term();
         long index = entry == null ? 0 : entry.index();
-        file.putLong(at + CHECKSUM_OFFSET, 0);
-        VarHandle.fullFence();
-        file.putLong(at, version);
-        file.putLong(at + KIND_OFFSET, kind);
-        file.putLong(at + TERM_OFFSET, term);
-        file.putLong(at + INDEX_OFFSET, index);
-        VarHandle.fullFence();
-        file.putLong(at + CHECKSUM_OFFSET, checksum(version, kind, term, index));
-        VarHandle.fullFence();
+        slot.putLong(0, version)
+                .putLong(KIND_OFFSET, kind)
+                .putLong(TERM_OFFSET, term)
+                .putLong(INDEX_OFFSET, index)
+                .putLong(CHECKSUM_OFFSET, checksum(version, kind, term, index));
+        file.write(slot((int) (version & 1)), slot.array());
+    }
+
+    void close() throws IOException {
+        file.close();
     }
 
     private static int newestSlot(ByteBuffer file) {
@@ -119,7 +119,7 @@ final class AcknowledgedEntryFile {
         return version > 0 && file.getLong(at + CHECKSUM_OFFSET) == checksum;
     }
 
-    /** An interrupted write is no damage. It leaves the checksum 0, and its entry was never acknowledged. */
+    /** An interrupted write of version 1.2 is no damage. It leaves the checksum 0, and its entry was never acknowledged. */
     private static boolean isDamaged(ByteBuffer file, int at) {
         return !isIntact(file, at) && file.getLong(at + CHECKSUM_OFFSET) != 0;
     }

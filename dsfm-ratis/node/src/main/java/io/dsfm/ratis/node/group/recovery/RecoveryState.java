@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.group.recovery;
 
+import java.io.UncheckedIOException;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.election.RecoveryPoll;
 import io.dsfm.ratis.core.election.VoteRule;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The state that restricts this node's votes: the {@link VoteRule}, the {@link RecoveryPoll} that it uses when there is
  * no leader to ask, and the {@link AcknowledgedEntryFile}.
  *
- * <p>Threading: any thread; non-blocking.
+ * <p>Threading: any thread. Only the methods that record an acknowledgement wait for the disk, and not under this object's lock.
  */
 public final class RecoveryState {
 
@@ -26,7 +27,9 @@ public final class RecoveryState {
     private List<String> polled = List.of();
 
     private final AcknowledgedEntryFile record;
+    /** Guarded by {@link #record}, whose lock is taken first. */
     private @Nullable EntryId written;
+
     private boolean isPolling;
     private EntryId admittedAt = EntryId.NONE;
 
@@ -82,17 +85,21 @@ public final class RecoveryState {
     }
 
     /** Starts participating as a node that has never acknowledged anything. */
-    public synchronized void begin() {
-        rule = VoteRule.clean(rule.watermark());
+    public void begin() {
+        synchronized (this) {
+            rule = VoteRule.clean(rule.watermark());
+        }
         acknowledge(EntryId.NONE); // records that nothing was acknowledged, in case of a crash
     }
 
     /** Starts participating as a node that may have lost entries up to {@code floor}. */
-    public synchronized void join(EntryId floor) {
-        Watermark known = rule.watermark();
-        rule = VoteRule.uncleanWithRecord(floor);
-        rule.learn(known);
-        rule.onAdmitted(admittedAt);
+    public void join(EntryId floor) {
+        synchronized (this) {
+            Watermark known = rule.watermark();
+            rule = VoteRule.uncleanWithRecord(floor);
+            rule.learn(known);
+            rule.onAdmitted(admittedAt);
+        }
         acknowledge(EntryId.NONE);
     }
 
@@ -102,12 +109,28 @@ public final class RecoveryState {
     }
 
     /** Records an acknowledgement. Must be called before the node sends it or, as leader, counts it. */
-    public synchronized void acknowledge(EntryId entry) {
-        EntryId toRecord = rule.toRecord(entry);
-        if (!Objects.equals(toRecord, written)) {
-            record.write(toRecord);
+    public void acknowledge(EntryId entry) {
+        synchronized (record) {
+            EntryId toRecord = toRecord(entry);
+            if (Objects.equals(toRecord, written)) {
+                return;
+            }
+            try {
+                record.write(toRecord);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot record an acknowledgement", e);
+            }
             written = toRecord;
         }
+    }
+
+    private synchronized @Nullable EntryId toRecord(EntryId entry) {
+        return rule.toRecord(entry);
+    }
+
+    /** Releases the file, once the node acknowledges nothing more. */
+    public void close() throws IOException {
+        record.close();
     }
 
     /** Raises the watermark. */
