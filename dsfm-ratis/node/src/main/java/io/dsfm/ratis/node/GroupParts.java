@@ -92,7 +92,7 @@ final class GroupParts {
                 peers.followers,
                 peers.catchUp::leaderId,
                 lifecycle);
-        handOver = new HandOver(leadership, storage.disk(), peers.heapNotices::isFull);
+        handOver = new HandOver(leadership, storage.disk(), peers.roomNotices::isFull);
         leaderReturn = new LeaderReturn(
                 stored.config(),
                 network,

@@ -22,7 +22,7 @@ import io.dsfm.ratis.node.monitoring.StopNotices;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.request.ClientNames;
 import io.dsfm.ratis.node.request.DecisionRequests;
-import io.dsfm.ratis.node.request.HeapAdmission;
+import io.dsfm.ratis.node.request.RoomAdmission;
 import io.dsfm.ratis.node.request.InputRequests;
 import io.dsfm.ratis.node.request.MemberDirectory;
 import io.dsfm.ratis.node.request.MemberRequests;
@@ -95,7 +95,7 @@ final class NodeBackend implements NodeService {
     private final BackupSender backups;
     private final MemberDirectory directory;
     private final SessionRequests sessions;
-    private final HeapAdmission heapAdmission;
+    private final RoomAdmission roomAdmission;
     private final ReadRequests reads;
     private final TableViews tables;
     private final InputRequests inputs = new InputRequests();
@@ -140,7 +140,7 @@ final class NodeBackend implements NodeService {
                 requestParts.features(),
                 requestParts.compatibility(),
                 requestParts.names());
-        heapAdmission = new HeapAdmission(peers.heapNotices, group.leadership(), execution);
+        roomAdmission = new RoomAdmission(peers.roomNotices, group.leadership(), execution);
         reads = new ReadRequests(
                 node, log, group.members(), group.leadership(), execution, peers.rivals, peers.staleness);
         tables = new TableViews(
@@ -280,7 +280,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public Refusal.@Nullable Builder refusalForHeap(SubmitReader request, Caller caller) {
-        return heapAdmission.check(request, caller);
+        return roomAdmission.check(request, caller);
     }
 
     @Override

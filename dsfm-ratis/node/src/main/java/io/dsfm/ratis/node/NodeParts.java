@@ -296,7 +296,7 @@ final class NodeParts {
         metrics.ofGroup(group.members(), storage.log(), group.catchUp());
         metrics.ofPriority(config.network().priorities().of(config.node()));
         metrics.ofReadiness(monitoring.readiness());
-        metrics.ofHeaps(group.peers().heaps, group.peers().heapNotices);
+        metrics.ofHeaps(group.peers().heaps, group.peers().roomNotices);
         metrics.ofCalls(monitoring.calls());
         metrics.ofTls(surroundings.tls());
     }

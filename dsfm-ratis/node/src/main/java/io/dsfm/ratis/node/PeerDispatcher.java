@@ -91,7 +91,7 @@ record PeerDispatcher(
             case QUERY_OUTVOTED -> acknowledge(() -> peers.queries.onOutvoted(from, request.getQueryOutvoted()));
             case LEADER_OFFER -> acknowledge(() -> leaderReturn.onOffer(from, request.getLeaderOffer()));
             case LEADER_HOLD -> acknowledge(leaderReturn::hold);
-            case HEAP_USAGE -> acknowledge(() -> peers.heapNotices.onNotice(from, request.getHeapUsage()));
+            case HEAP_USAGE -> acknowledge(() -> peers.roomNotices.onNotice(from, request.getHeapUsage()));
             case KIND_NOT_SET -> completedFuture(PeerRequests.UNSUPPORTED.toBuilder());
         };
     }

@@ -155,7 +155,7 @@ final class PeerEvents implements PeerListener {
         states.tick();
         peers.queries.tick();
         peers.guard.onTick(peers.catchUp.leaderId() != null, config.timeouts().electionMax());
-        peers.heapNotices.tick(isSlowTick);
+        peers.roomNotices.tick(isSlowTick);
     }
 
     private NodeState sampleState() {
@@ -283,6 +283,6 @@ final class PeerEvents implements PeerListener {
     public void onLinkDown(String node) {
         peers.followers.onLinkDown(node);
         calls.onLinkDown(node);
-        peers.heapNotices.onLinkDown(node);
+        peers.roomNotices.onLinkDown(node);
     }
 }

@@ -4,7 +4,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.coordination.FallbackProtocol;
-import io.dsfm.ratis.node.group.coordination.HeapProtocol;
+import io.dsfm.ratis.node.group.coordination.RoomProtocol;
 import io.dsfm.ratis.node.group.coordination.JoinProtocol;
 import io.dsfm.ratis.node.group.coordination.ProgressProtocol;
 import io.dsfm.ratis.node.group.coordination.ProgressSender;
@@ -65,7 +65,7 @@ final class PeerParts {
     final FallbackProtocol fallbacks;
     final QueryProtocol queries;
     final NodeHeaps heaps;
-    final HeapProtocol heapNotices;
+    final RoomProtocol roomNotices;
     final Ticker ticker;
 
     private final ScheduledExecutorService executor =
@@ -142,7 +142,7 @@ final class PeerParts {
         queries = new QueryProtocol(node, members, network, log, execution);
         execution.queries().agreement().connect(queries);
         heaps = new NodeHeaps(execution.instances());
-        heapNotices = new HeapProtocol(node, members, network, heaps, log::isLeader);
+        roomNotices = new RoomProtocol(node, members, network, heaps, disk, log::isLeader);
 
         ticker = new Ticker(executor, division, fatal);
         if (join.isParticipating()) {

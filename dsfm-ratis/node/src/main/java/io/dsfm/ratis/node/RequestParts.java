@@ -102,13 +102,13 @@ final class RequestParts {
                 group.leadership()::refusal,
                 metrics,
                 fatal);
-        inputPath.pauseTimersWhile(() -> group.peers().heapNotices.mustTimersWait()
+        inputPath.pauseTimersWhile(() -> group.peers().roomNotices.mustTimersWait()
                 || execution.release().problem() != null);
         inputPath.inlineCheckpointsWhile(features::supportsInlineCheckpoints);
         inputPath.recordDowntime(
                 features::supportsDowntime,
                 () -> group.leadership().acceptsRequests()
-                        && group.peers().heapNotices.shortage() == null
+                        && group.peers().roomNotices.shortage() == null
                         && !storage.disk().isBlocked());
         group.disputes().connect(this::decide);
         group.calls().connect(features::whyNoDecisions, features::supportsLoggedLimits);

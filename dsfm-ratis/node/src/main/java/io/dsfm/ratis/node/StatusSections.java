@@ -2,7 +2,7 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.fault.recovery.Wait;
-import io.dsfm.ratis.node.group.coordination.HeapProtocol;
+import io.dsfm.ratis.node.group.coordination.RoomProtocol;
 import io.dsfm.ratis.node.monitoring.Readiness;
 import io.dsfm.ratis.node.preflight.ExposureCheck;
 import io.dsfm.ratis.node.request.LogCompatibility;
@@ -61,7 +61,7 @@ record StatusSections(
                 .addAllWarnings(featureWarnings())
                 .addAllWarnings(storage.disk().warnings())
                 .addAllWarnings(group.peers().heaps.warnings());
-        HeapProtocol.Shortage shortage = group.peers().heapNotices.shortage();
+        RoomProtocol.Shortage shortage = group.peers().roomNotices.shortage();
         if (shortage != null && storage.log().isLeader()) {
             status.addWarnings(shortage.describe());
         }

@@ -13,7 +13,7 @@ import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
-import io.dsfm.ratis.node.group.coordination.HeapProtocol;
+import io.dsfm.ratis.node.group.coordination.RoomProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.NodeHeaps;
 import io.dsfm.ratis.proto.Peer;
@@ -46,7 +46,7 @@ final class FullHeapTest {
             set(group, "n3", Pressure.CRITICAL);
 
             String leader = group.awaitLeaderOtherThan("n3");
-            assertThat(group.node(leader).parts().group().peers().heapNotices.isFull("n3"))
+            assertThat(group.node(leader).parts().group().peers().roomNotices.isFull("n3"))
                     .isTrue();
             assertThat(client.submit(input("a")).join().sequence()).isOne();
 
@@ -133,11 +133,11 @@ final class FullHeapTest {
                     .build();
             PeerParts leader = group.node("n1").parts().group().peers();
 
-            leader.heapNotices.onNotice("n2", notice);
+            leader.roomNotices.onNotice("n2", notice);
             int ticks = leader.ticker.ticks();
             eventually("a whole tick has passed", () -> leader.ticker.ticks() > ticks + 1);
 
-            assertThat(leader.heapNotices.shortage()).isNull();
+            assertThat(leader.roomNotices.shortage()).isNull();
         }
     }
 
@@ -216,7 +216,7 @@ final class FullHeapTest {
     }
 
     private static void awaitRefusing(TestGroup group, String node, boolean isRefusing) {
-        HeapProtocol notices = group.node(node).parts().group().peers().heapNotices;
+        RoomProtocol notices = group.node(node).parts().group().peers().roomNotices;
         eventually(node + " refuses: " + isRefusing, () -> (notices.shortage() != null) == isRefusing);
     }
 

@@ -11,7 +11,7 @@ import io.dsfm.ratis.core.base.key.KeyUsage;
 import io.dsfm.ratis.core.fault.recovery.Wait;
 import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
-import io.dsfm.ratis.node.group.coordination.HeapProtocol;
+import io.dsfm.ratis.node.group.coordination.RoomProtocol;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
@@ -233,9 +233,12 @@ public final class NodeMetrics extends MetricRegistry {
                 .map(newest -> newest.name().file().toFile());
     }
 
-    public void ofHeaps(NodeHeaps heaps, HeapProtocol notices) {
+    public void ofHeaps(NodeHeaps heaps, RoomProtocol notices) {
         register("heap.liveRatio", (Gauge<@Nullable Double>) heaps::liveRatio);
-        add("heap.refusing", () -> notices.shortage() == null ? 0 : 1);
+        add("heap.refusing", () -> {
+ RoomProtocol.Shortage shortage = notices.shortage();
+ return shortage != null && shortage.isOfHeap() ? 1 : 0;
+});
     }
 
     public void ofCalls(CallReport calls) {

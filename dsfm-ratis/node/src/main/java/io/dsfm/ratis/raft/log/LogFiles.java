@@ -9,11 +9,13 @@ import java.nio.file.Path;
  * What a log uses besides its segments.
  *
  * @param cutIndex the log opens without the segments that start at or after this index; see {@link LogDamage}
+ * @param committedIndex an entry that the log takes for committed when it opens, or -1. Otherwise a replay without a leader would have to
+ *     keep all of its outputs in the heap.
  */
-public record LogFiles(SyncedEntryFile synced, DamagedFiles damaged, long cutIndex) {
+public record LogFiles(SyncedEntryFile synced, DamagedFiles damaged, long cutIndex, long committedIndex) {
 
     /** For a log in which no damage is known. */
     public static LogFiles in(Path dataDirectory) {
-        return new LogFiles(new SyncedEntryFile(dataDirectory), new DamagedFiles(dataDirectory), LogDamage.NO_CUT);
+        return new LogFiles(new SyncedEntryFile(dataDirectory), new DamagedFiles(dataDirectory), LogDamage.NO_CUT, -1);
     }
 }

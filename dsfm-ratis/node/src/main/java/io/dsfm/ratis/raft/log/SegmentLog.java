@@ -66,6 +66,7 @@ public final class SegmentLog implements RaftLog {
     private final DamagedFiles damagedFiles;
     private final Object voteLock = new Object();
     private final long cutIndex;
+    private final long committedAtStart;
     private final long segmentBytesMax;
     private final int entryBytesMax;
     private final Segments segments = new Segments();
@@ -96,6 +97,7 @@ public final class SegmentLog implements RaftLog {
         this.directory = directory;
         this.damagedFiles = others.damaged();
         this.cutIndex = others.cutIndex();
+        this.committedAtStart = others.committedIndex();
         this.segmentBytesMax =
                 RaftServerConfigKeys.Log.segmentSizeMax(properties).getSize();
         this.entryBytesMax =
@@ -123,6 +125,9 @@ public final class SegmentLog implements RaftLog {
             }
         }
         flushIndex.raiseTo(segments.lastIndex());
+        if (segments.contains(committedAtStart)) {
+            commitIndex = Math.max(commitIndex, committedAtStart);
+        }
         if (segments.lastIndex() < lastIndexInSnapshot) {
             onSnapshotInstalled(lastIndexInSnapshot);
         }

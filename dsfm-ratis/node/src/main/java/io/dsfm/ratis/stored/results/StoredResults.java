@@ -69,6 +69,16 @@ public record StoredResults(long oldestSequence, long newestSequence, List<Path>
         }
     }
 
+    /** Deletes the oldest files until the rest have at most this many bytes, or only one is left. Call it before they are opened. */
+    public static void trim(Path directory, long bytesMax) throws IOException {
+        List<Path> files = DiskLog.files(directory);
+        long bytes = files.stream().mapToLong(file -> file.toFile().length()).sum();
+        for (int i = 0; i < files.size() - 1 && bytes > bytesMax; i++) {
+            bytes -= Files.size(files.get(i));
+            Files.delete(files.get(i));
+        }
+    }
+
     private static List<Path> newest(List<Path> files) {
         return files.subList(Math.max(0, files.size() - FORCED_FILES), files.size());
     }

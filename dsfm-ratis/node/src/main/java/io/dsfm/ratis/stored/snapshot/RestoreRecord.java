@@ -77,6 +77,13 @@ public final class RestoreRecord {
         this.directory = directory;
     }
 
+    /** Whether the file in a stopped node's Raft directory has a failure that stands. */
+    public static boolean hasFailures(Path directory) throws IOException {
+        RestoreRecord stored = new RestoreRecord(directory);
+        stored.load();
+        return !stored.outcomes.failures.isEmpty();
+    }
+
     public Outcomes outcomes() {
         return outcomes;
     }

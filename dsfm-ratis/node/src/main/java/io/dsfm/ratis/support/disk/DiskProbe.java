@@ -1,5 +1,6 @@
 package io.dsfm.ratis.support.disk;
 
+import java.util.function.BooleanSupplier;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps overwriting and fsyncing one block while the log is idle, so that the node always knows whether its disk works. The file is
- * deleted as soon as it is open, and never grows.
+ * deleted as soon as it is open, and never grows. It also checks the free space.
  *
  * <p>Threading: its own thread, which is never interrupted, because that would block the caller on a hung disk.
  */
@@ -34,6 +35,7 @@ final class DiskProbe {
     final DiskCalls calls = new DiskCalls();
 
     private final Path path;
+    private final BooleanSupplier isSpaceShort;
     private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     private final Wake wake = new Wake();
     private final Thread thread = Daemons.named("disk-probe").newThread(this::run);
@@ -41,11 +43,13 @@ final class DiskProbe {
     private @Nullable FileChannel file;
     private volatile @Nullable IOException failure;
     private volatile boolean isStopped;
+    private volatile boolean lacksSpace;
 
     /** Set before the thread starts. */
     private DiskCalls logWrites = new DiskCalls();
 
-    DiskProbe(Path directory) {
+    DiskProbe(Path directory, BooleanSupplier isSpaceShort) {
+        this.isSpaceShort = isSpaceShort;
         path = directory.resolve(FILE);
     }
 
@@ -72,9 +76,14 @@ final class DiskProbe {
         return failure;
     }
 
+    boolean lacksSpace() {
+        return lacksSpace;
+    }
+
     private void run() {
         long seenWrites = -1;
         while (!isStopped) {
+            lacksSpace = isSpaceShort.getAsBoolean();
             long writes = logWrites.ended();
             boolean isDue = writes == seenWrites || failure != null; // otherwise it would only delay the log's fsyncs
             if (isDue) {

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.support.disk;
 
+import java.util.ArrayList;
+import java.util.function.BooleanSupplier;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,9 +61,10 @@ public final class DiskWatch {
     private volatile long syncMillis;
     private volatile boolean hasSlowSyncs;
 
-    public DiskWatch(Path directory, Duration limit) {
+    /** {@code isSpaceShort} may wait for the disk. */
+    public DiskWatch(Path directory, Duration limit, BooleanSupplier isSpaceShort) {
         this.directory = directory;
-        this.probe = new DiskProbe(directory);
+        this.probe = new DiskProbe(directory, isSpaceShort);
         this.limitChecks = limit.toMillis() / CHECK_MILLIS;
         this.holdChecks = limitChecks * 3 / 2;
     }
@@ -144,16 +147,30 @@ public final class DiskWatch {
         return isSlow;
     }
 
+    /** Whether the node has too little free space to take more inputs. */
+    public boolean lacksSpace() {
+        return probe.lacksSpace();
+    }
+
     /** The usual time of a write with its fsync. */
     public long syncMillis() {
         return syncMillis;
     }
 
-    /** Says so if the disk works, but slowly. */
+    /** Says so if the disk works, but is slow or nearly full. */
     public List<String> warnings() {
-        return hasSlowSyncs
-                ? List.of("the disk is slow: directory=" + directory + ", fsyncMillis=" + syncMillis)
-                : List.of();
+        List<String> warnings = new ArrayList<>();
+        if (hasSlowSyncs) {
+            warnings.add(describeSlow());
+        }
+        if (lacksSpace()) {
+            warnings.add("the disk is nearly full: directory=" + directory);
+        }
+        return warnings;
+    }
+
+    private String describeSlow() {
+        return "the disk is slow: directory=" + directory + ", fsyncMillis=" + syncMillis;
     }
 
     private void onSyncMillis(long millis) {
@@ -161,8 +178,8 @@ public final class DiskWatch {
         syncMillis = millis;
         hasSlowSyncs = millis >= (wasSlow ? SLOW_SYNC_MILLIS / 2 : SLOW_SYNC_MILLIS);
         if (hasSlowSyncs && !wasSlow) {
-            List<String> texts = warnings();
-            Daemons.start(LOGGER, () -> texts.forEach(LOG::warn));
+            String text = describeSlow();
+            Daemons.start(LOGGER, () -> LOG.warn(text));
         } else if (wasSlow && !hasSlowSyncs) {
             Daemons.start(LOGGER, () -> LOG.info("the disk is no longer slow: directory={}", directory));
         }

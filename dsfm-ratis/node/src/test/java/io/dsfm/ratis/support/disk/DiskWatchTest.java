@@ -18,7 +18,7 @@ final class DiskWatchTest {
     @Test
     void anIdleDiskThatFailsIsReportedUntilItWorks(@TempDir Path parent) throws Exception {
         Path directory = parent.resolve("missing");
-        DiskWatch watch = new DiskWatch(directory, Duration.ofMillis(400));
+        DiskWatch watch = new DiskWatch(directory, Duration.ofMillis(400), () -> false);
         Semaphore checks = new Semaphore(0);
         watch.start(List.of(new DiskCalls()), checks::release);
         try {
@@ -40,7 +40,7 @@ final class DiskWatchTest {
 
     @Test
     void aReadingThatHangsIsLeftOutAndCountsAsAStall(@TempDir Path directory) throws Exception {
-        DiskWatch watch = new DiskWatch(directory, Duration.ofMillis(400));
+        DiskWatch watch = new DiskWatch(directory, Duration.ofMillis(400), () -> false);
         CompletableFuture<Long> disk = new CompletableFuture<>();
         watch.start(List.of(new DiskCalls()), () -> {});
         try {

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership while this node works, but its disk is slow or its heap is full. A majority of the voters must be able to
+ * Transfers leadership while this node works, but it is full or its disk is slow. A majority of the voters must be able to
  * lead and be clearly better off, so leadership never circles. For a disk that hangs, see {@link StepAside}.
  *
  * <p>Threading: the tick thread.
@@ -34,7 +34,7 @@ public final class HandOver {
 
     private long attemptedNanos = contentNanos - LASTING_NANOS;
 
-    /** {@code isFull} tells whether a member's heap is full. */
+    /** {@code isFull} tells whether a member's heap or disk is full. */
     public HandOver(Leadership leadership, DiskWatch disk, Predicate<String> isFull) {
         this.leadership = leadership;
         this.followers = leadership.followers();
@@ -45,24 +45,24 @@ public final class HandOver {
     /** Runs on each slow tick. */
     public void tick() {
         long nowNanos = System.nanoTime();
-        boolean hasFullHeap = isFull.test(leadership.log().self());
-        boolean hasReason = hasFullHeap || disk.syncMillis() >= DiskWatch.SLOW_SYNC_MILLIS;
-        List<String> better = hasReason && leadership.log().isLeaderReady() ? better(hasFullHeap, nowNanos) : List.of();
+        boolean lacksRoom = isFull.test(leadership.log().self());
+        boolean hasReason = lacksRoom || disk.syncMillis() >= DiskWatch.SLOW_SYNC_MILLIS;
+        List<String> better = hasReason && leadership.log().isLeaderReady() ? better(lacksRoom, nowNanos) : List.of();
         if (better.size() <= leadership.members().voters().size() / 2) {
             contentNanos = nowNanos;
         } else if (nowNanos - attemptedNanos >= LASTING_NANOS
-                && (hasFullHeap || nowNanos - contentNanos >= LASTING_NANOS)) {
+                && (lacksRoom || nowNanos - contentNanos >= LASTING_NANOS)) {
             attemptedNanos = nowNanos;
-            transfer(better.get(0), hasFullHeap ? "heap is full" : "disk is slow");
+            transfer(better.get(0), lacksRoom ? (disk.lacksSpace() ? "disk is nearly full" : "heap is full") : "disk is slow");
         }
     }
 
-    private List<String> better(boolean hasFullHeap, long nowNanos) {
+    private List<String> better(boolean lacksRoom, long nowNanos) {
         return followers.inOrder(leadership.members().voters()).stream()
                 .filter(node -> followers.hasWorkingDisk(node, nowNanos) && followers.whyNot(node) == null)
                 .filter(node ->
                         !isFull.test(node) && !node.equals(leadership.log().self()))
-                .filter(node -> hasFullHeap || isClearlySlower(disk.syncMillis(), followers.syncMillis(node)))
+                .filter(node -> lacksRoom || isClearlySlower(disk.syncMillis(), followers.syncMillis(node)))
                 .toList();
     }
 
