@@ -115,6 +115,7 @@ public final class SnapshotProtocol implements AutoCloseable {
             }
             schedule = turns;
             schedule.onMembers(others, voters);
+            schedule.onDamagedThrough(execution.feed().damagedThrough());
             long neededIndex = snapshots.waitingIndex();
             polls = schedule.tick(nowNanos, committedIndex, neededIndex);
             followers.onSnapshots(schedule.busy(), schedule.in(Phase.RESTORING));

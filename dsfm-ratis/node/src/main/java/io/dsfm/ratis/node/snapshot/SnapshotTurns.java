@@ -127,6 +127,8 @@ final class SnapshotTurns {
     /** Since when the leader has been waiting. Earlier reports cannot tell whether a member is stuck. */
     private long neededNanos;
 
+    private long damagedIndex = NONE;
+
     private long recentCommitIndex;
     private long olderCommitIndex;
     private long sampledNanos;
@@ -145,6 +147,11 @@ final class SnapshotTurns {
             members.computeIfAbsent(node, added -> new Member(added, nowNanos)).isVoter = voterIds.contains(node);
         }
         voters = voterIds.size();
+    }
+
+    /** Sets the last entry that the leader cannot read from its log, or {@link #NONE}. */
+    void onDamagedThrough(long index) {
+        damagedIndex = index;
     }
 
     /**
@@ -332,7 +339,8 @@ final class SnapshotTurns {
         // One entry can take long, for example a conversion, or a rollback that restores a snapshot.
         boolean mayCatchUp =
                 nowNanos - neededNanos < CATCH_UP_NANOS_MAX || nowNanos - member.advancedNanos < CATCH_UP_NANOS_MAX;
-        return hasNeeded(member) || isBusy || mayCatchUp;
+        boolean mayNeedLeadersSnapshot = member.report.executedIndex() < damagedIndex;
+        return hasNeeded(member) || isBusy || (mayCatchUp && !mayNeedLeadersSnapshot);
     }
 
     /** Whether no member is going to supply a snapshot, so that the leader has to write its own. */

@@ -279,6 +279,20 @@ final class SnapshotTurnsTest {
     }
 
     @Test
+    void theLeaderDoesNotWaitForAFollowerThatNeedsItsDamagedEntries() {
+        members("a");
+        run(SECOND);
+        node("a").isStuck = true;
+        run(SECOND);
+        needed = committed;
+        turns.onDamagedThrough(committed - 10);
+
+        run(SECOND);
+
+        assertThat(turns.isLeaderAlone()).isTrue();
+    }
+
+    @Test
     void aSingleVoterUsesAnObserverIfItHasOne() {
         members("o");
         needed = committed;
