@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.RefusedException;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.node.TestGroup;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.File;
 import java.io.IOException;
@@ -16,6 +19,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -99,6 +103,46 @@ final class FullDiskIT {
                 processes.close();
                 run("umount", disk.toString());
             }
+        }
+    }
+
+    @Test
+    void aNearlyFullNodeRefusesInputsAndStartsOnAFullVolumeWithLowerLimits() throws Exception {
+        Path disk = Files.createDirectories(folder.resolve("disk"));
+        assumeTrue(
+                run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString()) == 0,
+                "no file system can be mounted here");
+        try (TestGroup group = new TestGroup(disk, "plain")
+                .with(new NodeConfig.Snapshots(1_000_000, 2 << 20, 100, 1 << 20))
+                .start()) {
+            long acknowledged = submitUntilRefused(group);
+            assertThat(disk.toFile().getUsableSpace()).isPositive();
+
+            group.stop("n1");
+            Files.deleteIfExists(disk.resolve("n1/stopped-in-order")); // the start must copy the open segment
+            fill(disk.resolve("filler"));
+            group.with(new NodeConfig.Snapshots(1_000_000, 2 << 20, 1, 1 << 20)).start();
+
+            try (GroupClient client = group.client()) {
+                assertThat(client.submit(new byte[1]).join().sequence()).isEqualTo(acknowledged + 1);
+            }
+        } finally {
+            run("umount", "--lazy", disk.toString());
+        }
+    }
+
+    /** Returns the last sequence. */
+    private static long submitUntilRefused(TestGroup group) {
+        SubmitOptions options = SubmitOptions.DEFAULT.withDeadline(Duration.ofSeconds(10));
+        long sequence = 0;
+        try (GroupClient client = group.client()) {
+            while (true) {
+                sequence =
+                        client.submit(PADDING.getBytes(UTF_8), options).join().sequence();
+            }
+        } catch (CompletionException e) {
+            assertThat(e).cause().isInstanceOf(RefusedException.class).hasMessageContaining("nearly full");
+            return sequence;
         }
     }
 

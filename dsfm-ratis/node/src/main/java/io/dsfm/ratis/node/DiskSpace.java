@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.raft.storage.SnapshotName;
@@ -8,7 +9,6 @@ import io.dsfm.ratis.stored.results.StoredResults;
 import io.dsfm.ratis.stored.snapshot.RestoreRecord;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.disk.FileTree;
-import io.dsfm.ratis.raft.segment.SegmentName;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +79,8 @@ record DiskSpace(NodeConfig config, Path directory) {
     private void compact() throws IOException {
         List<SnapshotName> snapshots = SnapshotName.in(raft().snapshots());
         int kept = config.snapshots().kept();
-        if (snapshots.size() < kept || !SnapshotFile.isIntact(snapshots.get(kept - 1).file())) {
+        if (snapshots.size() < kept
+                || !SnapshotFile.isIntact(snapshots.get(kept - 1).file())) {
             return;
         }
         long keptIndex = snapshots.get(kept - 1).index();

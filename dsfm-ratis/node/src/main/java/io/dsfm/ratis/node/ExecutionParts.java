@@ -1,9 +1,8 @@
 package io.dsfm.ratis.node;
 
-import java.util.function.Consumer;
-import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.base.log.Settings;
@@ -28,6 +27,7 @@ import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The instances, the release of their results, and the result stream.

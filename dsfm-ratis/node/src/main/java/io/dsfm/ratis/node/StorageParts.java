@@ -43,7 +43,10 @@ final class StorageParts {
     StorageParts(StoredState stored, PeerNetwork network, int version) {
         NodeConfig config = stored.config();
         Duration electionMin = config.timeouts().electionMin();
-        disk = new DiskWatch(stored.directory(), electionMin.compareTo(STALL_MIN) > 0 ? electionMin : STALL_MIN, new DiskSpace(config, stored.directory())::isShort);
+        disk = new DiskWatch(
+                stored.directory(),
+                electionMin.compareTo(STALL_MIN) > 0 ? electionMin : STALL_MIN,
+                new DiskSpace(config, stored.directory())::isShort);
         replicationDelay = ReleaseRules.level(config) == ReleaseLevel.LOCAL
                 ? ReplicationDelay.every(config.timeouts().replicationPause())
                 : ReplicationDelay.NONE;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.election.VoteRule.Verdict;
+import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.raft.Membership;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.util.List;

@@ -391,7 +391,7 @@ public final class TestGroup implements AutoCloseable {
         return nodes.containsKey(node);
     }
 
-    void stop(String node) {
+    public void stop(String node) {
         elections.lock.lock();
         try {
             nodes.remove(node).close();

@@ -54,6 +54,26 @@ final class UncleanRestartTest {
         }
     }
 
+    /** Otherwise its heap would have to hold every output that it replays. */
+    @Test
+    void aNodeReleasesItsStoredResultsAgainWithoutALeader() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+            try (GroupClient client = group.client()) {
+                for (int i = 0; i < 20; i++) {
+                    client.submit(input("a")).join();
+                }
+            }
+            TestGroup.eventually("n1 has the results", () -> group.status("n1").getReleasedSequence() == 20);
+            List.of("n1", "n2", "n3").forEach(group::stop);
+            forget("n1", false);
+
+            group.start("n1");
+
+            // The last result's checkpoint may be in a later entry.
+            TestGroup.eventually("it releases them", () -> group.status("n1").getReleasedSequence() >= 19);
+        }
+    }
+
     @Test
     void aGroupOfWhichAllMayHaveForgottenSomethingComesBack() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")

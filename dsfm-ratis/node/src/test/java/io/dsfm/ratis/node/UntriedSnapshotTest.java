@@ -65,18 +65,42 @@ final class UntriedSnapshotTest {
 
     @Test
     void nodesDoNotWaitForASnapshotThatNeedsTheirResults() throws Exception {
-        group = new TestGroup(directory, "a", "a", "a")
+        startWithMajority("a a a", NodeConfig.Snapshots.DEFAULT);
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+        compactAll();
+        compactAll();
+
+        restartFollowersDuringAnInput();
+    }
+
+    @Test
+    void nodesWithoutARetainedLogUseAMembersOlderSnapshot() throws Exception {
+        startWithMajority("a b c", new NodeConfig.Snapshots(1_000, 1 << 20, 1, 1 << 20));
+        List.of("b", "c").forEach(variant -> bugs.plant(variant, "writeSnapshot", Symptom.FORGETS));
+        group.lead("n2");
+        closeSegments();
+        await(group.node("n1").snapshot());
+        submitNext();
+        group.awaitCaughtUp();
+        List.of("n3", "n2").forEach(node -> await(group.node(node).snapshot())); // the leader fetches n3's
+        eventually("the log is compacted", () -> logStart("n2") > 0 && logStart("n3") > 0);
+        group.lead("n1");
+
+        restartFollowersDuringAnInput();
+    }
+
+    private void startWithMajority(String layout, NodeConfig.Snapshots policy) throws Exception {
+        group = new TestGroup(directory, layout.split(" "))
                 .with(bugs.catalog())
                 .with(new NodeConfig.Arbitration("majority", NodeConfig.Dispute.HALT, Duration.ofSeconds(2)))
-                .with(NodeConfig.Snapshots.DEFAULT)
+                .with(policy)
                 .start();
         group.lead("n1");
-        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
         submitNext();
-        compactAll();
-        compactAll();
-        bugs.fixAll();
+    }
 
+    private void restartFollowersDuringAnInput() throws Exception {
+        bugs.fixAll();
         try (GroupClient client = group.client()) {
             await(client.submit(LedgerMachine.input("opens the session")));
             long lastIndex = group.status("n1").getLastLogIndex();

@@ -1,7 +1,5 @@
 package io.dsfm.ratis.node.instance;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.support.disk.RecordFile;
 import java.io.IOException;
@@ -13,6 +11,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records which call each instance is in. After a crash of the process, the node thus knows in which call it died. The layout is that
@@ -247,7 +247,8 @@ public final class LastCalls {
 
     /** Opens or creates the file. It keeps the slots of instances that are no longer configured. */
     public static LastCalls open(Path directory, int instances) throws IOException {
-        RecordFile file = RecordFile.open(directory.resolve(FILE), (1 + instances + QueryPool.RUNNING_MAX) * SLOT_BYTES);
+        RecordFile file =
+                RecordFile.open(directory.resolve(FILE), (1 + instances + QueryPool.RUNNING_MAX) * SLOT_BYTES);
         byte[] bytes = file.read();
         ByteBuffer content = ByteBuffer.allocateDirect(bytes.length + 2 * SLOT_BYTES)
                 .alignedSlice(SLOT_BYTES)

@@ -236,9 +236,9 @@ public final class NodeMetrics extends MetricRegistry {
     public void ofHeaps(NodeHeaps heaps, RoomProtocol notices) {
         register("heap.liveRatio", (Gauge<@Nullable Double>) heaps::liveRatio);
         add("heap.refusing", () -> {
- RoomProtocol.Shortage shortage = notices.shortage();
- return shortage != null && shortage.isOfHeap() ? 1 : 0;
-});
+            RoomProtocol.Shortage shortage = notices.shortage();
+            return shortage != null && shortage.isOfHeap() ? 1 : 0;
+        });
     }
 
     public void ofCalls(CallReport calls) {

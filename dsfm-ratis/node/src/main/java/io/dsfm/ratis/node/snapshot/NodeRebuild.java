@@ -244,7 +244,8 @@ public final class NodeRebuild {
         evidence.keep().join();
         // After a failed restore, a newer state may fare better. For damage, a stored one will do, and needs no
         // majority.
-        boolean needsNewer = execution.isUnloaded() && (hasRefusedCopy || !store.isLatestDamaged());
+        boolean needsNewer =
+                execution.isUnloaded() && (hasRefusedCopy || !store.isLatestDamaged()) && !isBlockingSnapshots();
         long leastIndex = needsNewer ? execution.feed().committed().index() : oldestUsableIndex();
         long index = Math.max(Math.max(1, neededIndex), Math.max(choiceIndex, leastIndex));
         try {
@@ -304,6 +305,11 @@ public final class NodeRebuild {
         return false;
     }
 
+    /** Whether results wait for this node, whose snapshots do not restore. No member can then finish a new snapshot. */
+    private boolean isBlockingSnapshots() {
+        return mayFallBack() && checkpoints.lacksMajority();
+    }
+
     private boolean mayFallBack() {
         return execution.isUnloaded() && store.isRefused(store.latestEntry()) && loader.mayReplaceRefused();
     }
@@ -316,9 +322,9 @@ public final class NodeRebuild {
         }
     }
 
-    /** A copy may be older than this node's damaged snapshots, as long as the log continues from it. */
+    /** A copy may be older than this node's unusable snapshots, as long as the log continues from it. */
     private long oldestUsableIndex() {
-        return snapshots.lacksGoodCopy()
+        return snapshots.lacksGoodCopy() || mayFallBack()
                 ? Math.min(
                         store.latestIndex(),
                         Math.max(peers.leastIndex(), execution.feed().readableAfter()))
@@ -360,8 +366,8 @@ public final class NodeRebuild {
     /** The snapshot is stored only once an instance has restored it, because the node could not restart otherwise. */
     private void restoreFrom(String source, long index) throws IOException {
         transfer = new WriteControl(true);
-        SnapshotStore.Temporary copy = peers.fetch(
-                source, index, transfer, this::isPointless, () -> mayFallBack() && checkpoints.lacksMajority());
+        SnapshotStore.Temporary copy =
+                peers.fetch(source, index, transfer, this::isPointless, this::isBlockingSnapshots);
         try {
             SnapshotHandle sealed = store.seal(copy);
             loader.reload(() -> isStopped, restore -> {
@@ -377,7 +383,9 @@ public final class NodeRebuild {
                             "rebuilt this node from another member: source={}, index={}",
                             source,
                             copy.stored().index());
-                    if (!store.isLatestDamaged()) { // otherwise the copy is older, and the only good one
+                    if (!store.isLatestDamaged()
+                            && copy.stored().index()
+                                    >= store.latestIndex()) { // otherwise the copy is older, and the only good one
                         snapshots.compact();
                     }
                 }

@@ -55,7 +55,9 @@ record Rotation(
 
     /** Each node must also count towards a quorum. The leader's majority includes its successor. */
     private boolean servesWithBareMajority(List<String> nodes, int leader) {
-        if (!plan.bugs().isEmpty() || nodes.size() < plan.voters() || !nemesis.afflicted().isEmpty()) {
+        if (!plan.bugs().isEmpty()
+                || nodes.size() < plan.voters()
+                || !nemesis.afflicted().isEmpty()) {
             return true;
         }
         List<String> fromLeader = new ArrayList<>(nodes);

@@ -223,7 +223,8 @@ final class Run {
                 && liveness.endsMemberChange(Check.ROTATION)
                 && liveness.catchesUp()) {
             voters.sample(); // the next leader's first entry names the voters again
-            new Rotation(plan, hosts, nemesis, clients, administration, liveness, application, results, this::report).run();
+            new Rotation(plan, hosts, nemesis, clients, administration, liveness, application, results, this::report)
+                    .run();
         }
     }
 

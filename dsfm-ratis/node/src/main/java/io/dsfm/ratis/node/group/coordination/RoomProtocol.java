@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.support.disk.DiskWatch;
 import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.instance.NodeHeaps;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.Peer;
+import io.dsfm.ratis.support.disk.DiskWatch;
 import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.memory.HeapUsage.Pressure;
 import java.util.List;
@@ -68,7 +68,13 @@ public final class RoomProtocol {
     private long announceUntilNanos = System.nanoTime();
     private boolean hasWarned;
 
-    public RoomProtocol(String self, Members members, PeerNetwork network, NodeHeaps heaps, DiskWatch disk, BooleanSupplier isLeader) {
+    public RoomProtocol(
+            String self,
+            Members members,
+            PeerNetwork network,
+            NodeHeaps heaps,
+            DiskWatch disk,
+            BooleanSupplier isLeader) {
         this.disk = disk;
         this.isLeader = isLeader;
         this.self = self;
@@ -109,7 +115,8 @@ public final class RoomProtocol {
         if (isFull(usage) || lacksSpace) {
             announceUntilNanos = nowNanos + NOTICE_NANOS;
         }
-        if (nowNanos - announceUntilNanos < 0 && (isSlowTick || usage.pressure() != announced || lacksSpace != hasAnnouncedDisk)) {
+        if (nowNanos - announceUntilNanos < 0
+                && (isSlowTick || usage.pressure() != announced || lacksSpace != hasAnnouncedDisk)) {
             hasAnnouncedDisk = lacksSpace;
             announced = usage.pressure();
             var notice = Peer.HeapUsage.newBuilder()
@@ -150,7 +157,8 @@ public final class RoomProtocol {
         for (String voter : voters) {
             Notice notice = notices.get(voter);
             if (notice != null && (worst == null || !worst.usage.pressure().isAtLeast(notice.usage.pressure()))) {
-                worst = new Shortage(voter, notice.usage, notice.lacksSpace, before == null ? nowNanos : before.sinceNanos);
+                worst = new Shortage(
+                        voter, notice.usage, notice.lacksSpace, before == null ? nowNanos : before.sinceNanos);
             }
         }
         return worst;
@@ -178,7 +186,11 @@ public final class RoomProtocol {
         Pressure pressure = usage.getPressure() == Peer.HeapUsage.Pressure.UNRECOGNIZED
                 ? Pressure.NORMAL
                 : Pressure.valueOf(usage.getPressure().name());
-        note(from, new HeapUsage(pressure, usage.getLivePercent(), usage.getMaxMebibytes()), usage.getLacksDiskSpace(), System.nanoTime());
+        note(
+                from,
+                new HeapUsage(pressure, usage.getLivePercent(), usage.getMaxMebibytes()),
+                usage.getLacksDiskSpace(),
+                System.nanoTime());
     }
 
     /** A node that is down needs no protection, and may return with more room. */

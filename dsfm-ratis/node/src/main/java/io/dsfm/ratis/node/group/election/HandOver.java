@@ -53,7 +53,9 @@ public final class HandOver {
         } else if (nowNanos - attemptedNanos >= LASTING_NANOS
                 && (lacksRoom || nowNanos - contentNanos >= LASTING_NANOS)) {
             attemptedNanos = nowNanos;
-            transfer(better.get(0), lacksRoom ? (disk.lacksSpace() ? "disk is nearly full" : "heap is full") : "disk is slow");
+            transfer(
+                    better.get(0),
+                    lacksRoom ? (disk.lacksSpace() ? "disk is nearly full" : "heap is full") : "disk is slow");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node.group.recovery;
 
-import java.io.UncheckedIOException;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.election.RecoveryPoll;
 import io.dsfm.ratis.core.election.VoteRule;
@@ -8,6 +7,7 @@ import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.support.disk.BootId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
