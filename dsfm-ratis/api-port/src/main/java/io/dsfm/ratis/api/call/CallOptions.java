@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the time until the caller's deadline; null for the default
  * @param trace null unless the call is traced
  * @param shard the shard that the caller names; null for none
+ * @param isLight see {@link Admission}
  */
 public record CallOptions(
         Caller caller,
@@ -26,7 +27,8 @@ public record CallOptions(
         @Nullable Release release,
         @Nullable Duration timeout,
         @Nullable CallTrace trace,
-        @Nullable String shard) {
+        @Nullable String shard,
+        boolean isLight) {
 
     public static final String KEY_HEADER = "idempotency-key";
 
@@ -37,7 +39,7 @@ public record CallOptions(
 
     /** Creates the options of a call that is not traced, and names no shard. */
     public CallOptions(Caller caller, @Nullable String key, @Nullable Release release, @Nullable Duration timeout) {
-        this(caller, key, release, timeout, null, null);
+        this(caller, key, release, timeout, null, null, false);
     }
 
     /**
@@ -56,7 +58,8 @@ public record CallOptions(
                 release == null ? null : release(release),
                 timeout,
                 null,
-                shardOf(headers));
+                shardOf(headers),
+                false);
     }
 
     /** Returns the shard that the headers name, or null. */
@@ -65,15 +68,21 @@ public record CallOptions(
     }
 
     public CallOptions withTimeout(@Nullable Duration value) {
-        return new CallOptions(caller, key, release, value, trace, shard);
+        return new CallOptions(caller, key, release, value, trace, shard, isLight);
     }
 
     public CallOptions withCaller(Caller value) {
-        return new CallOptions(value, key, release, timeout, trace, shard);
+        return new CallOptions(value, key, release, timeout, trace, shard, isLight);
     }
 
     public CallOptions withTrace(@Nullable CallTrace value) {
-        return Objects.equals(value, trace) ? this : new CallOptions(caller, key, release, timeout, value, shard);
+        return Objects.equals(value, trace)
+                ? this
+                : new CallOptions(caller, key, release, timeout, value, shard, isLight);
+    }
+
+    public CallOptions admittedBy(Admission.Permit permit) {
+        return permit.isLight() ? new CallOptions(caller, key, release, timeout, trace, shard, true) : this;
     }
 
     private static @Nullable String single(String name, Function<String, List<String>> headers) throws Refusal {

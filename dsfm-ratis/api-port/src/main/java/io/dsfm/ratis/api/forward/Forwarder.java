@@ -4,48 +4,47 @@ import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.CallTrace;
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SessionLostException;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.tls.Caller;
-import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Sends inputs and queries to the leader through one {@link GroupClient}. The client resends them after a failover and
  * the group deduplicates them, so a caller sees only latency. The client also enforces deadlines, so no call needs a
- * timer here. It is opened by the first call, and replaced once it has lost its session.
+ * timer here.
+ *
+ * <p>A client's inputs wait in order. While they wait long, {@linkplain CallOptions#isLight light} ones go through a second client.
  *
  * <p>Threading: thread-safe; only {@link #close} blocks. Futures complete on the client's thread and never fail.
  */
 public final class Forwarder implements Forwarding {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration MARGIN_MAX = Duration.ofMillis(250);
     /** Keeps a timeout within the range of a long in nanoseconds. */
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
-    private final Supplier<GroupClient> clients;
-    private final Executor closer;
+    /** Longer than an admitted input waits in the leader. */
+    private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final SharedClient main;
+    private final SharedClient light;
     private final Function<Caller, String> vouchers;
-    private final RateLimitedWarning losses = new RateLimitedWarning();
-    private @Nullable GroupClient client;
-    private boolean isClosed;
+
+    /** Whether the last input that ended on the main client has waited long. */
+    private volatile boolean hasBacklog;
 
     /**
      * Creates a forwarder.
@@ -56,8 +55,8 @@ public final class Forwarder implements Forwarding {
      */
     public Forwarder(Supplier<GroupClient> clients, Executor closer, Function<Caller, String> vouchers) {
         this.vouchers = vouchers;
-        this.clients = clients;
-        this.closer = closer;
+        this.main = new SharedClient(clients, closer);
+        this.light = new SharedClient(clients, closer);
     }
 
     /**
@@ -87,13 +86,13 @@ public final class Forwarder implements Forwarding {
         SubmitOptions submit =
                 new SubmitOptions(options.release(), timeout, options.key(), caller, vouchers.apply(options.caller()));
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        send(input, submit, options.trace(), decoder, answer, true);
+        send(options.isLight() && hasBacklog ? light : main, input, submit, options.trace(), decoder, answer, true);
         return answer;
     }
 
     @Override
     public CompletableFuture<Answer> query(byte[] query, CallOptions options, Function<byte[], Answer> decoder) {
-        GroupClient current = client();
+        GroupClient current = main.get();
         if (current == null) {
             return CompletableFuture.completedFuture(shuttingDown());
         }
@@ -102,7 +101,7 @@ public final class Forwarder implements Forwarding {
             if (failure == null) {
                 return decode(decoder, bytes, Answer.NO_SEQUENCE);
             }
-            replaceIfBroken(current, failure);
+            main.replaceIfBroken(current, failure);
             return Failures.ofQuery(failure);
         });
     }
@@ -110,40 +109,35 @@ public final class Forwarder implements Forwarding {
     @Override
     public CompletableFuture<Answer> readTables(
             TableRequest.Builder request, CallOptions options, Function<TablePage, CompletableFuture<Answer>> next) {
-        GroupClient current = client();
+        GroupClient current = main.get();
         if (current == null) {
             return CompletableFuture.completedFuture(shuttingDown());
         }
         return current.readTables(request.build(), groupTimeout(options.timeout()))
                 .thenComposeAsync(next, ForkJoinPool.commonPool())
                 .exceptionally(failure -> {
-                    replaceIfBroken(current, failure.getCause());
+                    main.replaceIfBroken(current, failure.getCause());
                     return Failures.ofTables(failure.getCause());
                 });
     }
 
     @Override
     public void close() {
-        GroupClient last;
-        synchronized (this) {
-            isClosed = true;
-            last = client;
-            client = null;
-        }
-        if (last != null) {
-            last.close();
-        }
+        main.close();
+        light.close();
     }
 
     private void send(
+            SharedClient shared,
             byte[] input,
             SubmitOptions options,
             @Nullable CallTrace trace,
             Function<Result, Answer> decoder,
             CompletableFuture<Answer> answer,
             boolean isFirst) {
-        long deadlineNanos = System.nanoTime() + options.deadline().toNanos();
-        GroupClient current = client();
+        long startNanos = System.nanoTime();
+        long deadlineNanos = startNanos + options.deadline().toNanos();
+        GroupClient current = shared.get();
         if (current == null) {
             answer.complete(shuttingDown());
             return;
@@ -157,14 +151,17 @@ public final class Forwarder implements Forwarding {
             return;
         }
         sent.whenComplete((result, failure) -> {
+            if (shared.equals(main)) {
+                hasBacklog = System.nanoTime() - startNanos > BACKLOG_NANOS;
+            }
             if (failure == null) {
                 answer.complete(decode(decoder, result, result.sequence()));
                 return;
             }
-            replaceIfBroken(current, failure);
+            shared.replaceIfBroken(current, failure);
             long leftNanos = deadlineNanos - System.nanoTime();
             if (isFirst && failure instanceof SessionLostException lost && !lost.mayBeExecuted()) {
-                send(input, options.withDeadline(Duration.ofNanos(leftNanos)), trace, decoder, answer, false);
+                send(shared, input, options.withDeadline(Duration.ofNanos(leftNanos)), trace, decoder, answer, false);
             } else {
                 answer.complete(Failures.ofSubmit(failure, leftNanos <= 0));
             }
@@ -178,46 +175,6 @@ public final class Forwarder implements Forwarding {
             return Answer.rejected(
                     Code.INTERNAL, "the call was executed, but its reply is malformed: " + e.getMessage(), sequence);
         }
-    }
-
-    private synchronized @Nullable GroupClient client() {
-        if (client == null && !isClosed) {
-            client = clients.get();
-        }
-        return client;
-    }
-
-    /** A refusal may concern one request or the whole client. Replacing a healthy client would fail other calls. */
-    private void replaceIfBroken(GroupClient used, Throwable failure) {
-        if (failure instanceof SessionLostException) {
-            replace(used, failure);
-        } else if (isRefusal(failure, RefusedException.Reason.NOT_PERMITTED)
-                || isRefusal(failure, RefusedException.Reason.OTHER)) {
-            used.ready().whenComplete((ignored, loss) -> {
-                if (loss != null && !isRefusal(loss, RefusedException.Reason.DEADLINE)) {
-                    replace(used, loss);
-                }
-            });
-        }
-    }
-
-    private static boolean isRefusal(Throwable failure, RefusedException.Reason reason) {
-        return failure instanceof RefusedException refused && refused.reason() == reason;
-    }
-
-    private void replace(GroupClient lost, Throwable why) {
-        synchronized (this) {
-            if (!lost.equals(client)) {
-                return;
-            }
-            client = null;
-        }
-        losses.log(
-                LOG,
-                Level.WARN,
-                "session",
-                "the API port lost its session, and opens a new one for the next call: " + why.getMessage());
-        closer.execute(lost::close);
     }
 
     private static Answer shuttingDown() {

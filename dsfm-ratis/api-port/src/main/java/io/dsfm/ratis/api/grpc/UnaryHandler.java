@@ -17,6 +17,7 @@ import io.dsfm.ratis.api.transport.Listener;
 import io.dsfm.ratis.tls.Caller;
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -110,9 +111,11 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
             throw methods.unknown(name);
         }
         Deadline deadline = Context.current().getDeadline();
-        CallOptions options =
+        CallOptions requested =
                 CallOptions.parse(caller(call), headers, timeout(deadline)).withTrace(reporter.trace());
-        Admission.Permit permit = admission.admit(request.length);
+        Object connection = Objects.requireNonNullElse(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), call);
+        Admission.Permit permit = admission.admit(connection, request.length);
+        CallOptions options = requested.admittedBy(permit);
         CompletableFuture<Answer> attempt = method == null
                 ? CompletableFuture.completedFuture(methods.unknown(name).answer())
                 : method.call(request, options);

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The part of an HTTP request that precedes its body.
  * @param target the path, with its query string
  * @param headers returns all values of the header with the given lower-case name; empty if it is absent
+ * @param connection identifies the connection
  */
-public record RequestHead(String method, String target, Function<String, List<String>> headers) {
+public record RequestHead(String method, String target, Function<String, List<String>> headers, Object connection) {
 
     /** Returns the path without its leading slash, which is {@code package.Service/Method} in a valid call. */
     public String rpcName() {

@@ -63,7 +63,7 @@ public record JsonApi(
         boolean isGzip = isGzip(head.header("content-encoding"));
         CallOptions options = CallOptions.parse(caller, head.headers(), timeout(head.header("connect-timeout-ms")))
                 .withTrace(reporter.trace());
-        JsonCall call = new JsonCall(this, name, method, type, isGzip, options, verdict, reporter);
+        JsonCall call = new JsonCall(this, head.connection(), name, method, type, isGzip, options, verdict, reporter);
         call.size().require(head.contentLength());
         return call;
     }

@@ -36,6 +36,7 @@ public final class JsonCall {
     private static final int BYTES_PER_VALUE = 8;
 
     private final JsonApi api;
+    private final Object connection;
     private final String name;
     /** Null if the active version lacks the method. The call then has a key, which another version may have executed. */
     private final @Nullable UnaryMethod method;
@@ -54,6 +55,7 @@ public final class JsonCall {
 
     JsonCall(
             JsonApi api,
+            Object connection,
             String name,
             @Nullable UnaryMethod method,
             ContentType type,
@@ -64,6 +66,7 @@ public final class JsonCall {
         this.verdict = verdict;
         this.reporter = reporter;
         this.api = api;
+        this.connection = connection;
         this.name = name;
         this.method = method;
         this.type = type;
@@ -101,7 +104,9 @@ public final class JsonCall {
         // A probe therefore gets an admission of its own, which has room for exactly this call.
         Admission admission = isProbe ? new Admission(1, Integer.MAX_VALUE) : api.admission();
         try {
-            new Admitted(admission.admit(body.length), eventLoop, respond).authenticate(body);
+            Admission.Permit permit = admission.admit(connection, body.length);
+            options = options.admittedBy(permit);
+            new Admitted(permit, eventLoop, respond).authenticate(body);
         } catch (Refusal e) {
             respond.accept(api.refuse(e, reporter));
         }

@@ -188,7 +188,8 @@ final class Http1Handler extends ChannelDuplexHandler {
         Exchange(ChannelHandlerContext context, HttpRequest request) {
             this.context = context;
             this.request = request;
-            this.head = new RequestHead(request.method().name(), request.uri(), request.headers()::getAll);
+            this.head = new RequestHead(
+                    request.method().name(), request.uri(), request.headers()::getAll, context.channel());
             this.reporter = new CallReporter(json.methods(), Tracing.Protocol.CONNECT, head.rpcName(), head.headers());
             this.isLast = !HttpUtil.isKeepAlive(request);
         }

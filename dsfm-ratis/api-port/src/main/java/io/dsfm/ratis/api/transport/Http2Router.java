@@ -158,7 +158,8 @@ final class Http2Router extends Http2FrameListenerDecorator {
         RequestHead head = new RequestHead(
                 Objects.toString(headers.method(), ""),
                 Objects.toString(headers.path(), ""),
-                name -> values(headers, name));
+                name -> values(headers, name),
+                context.channel());
         Incoming stream;
         if (!GrpcRequests.isGrpc(head)) {
             stream = new JsonStream(id, head);

@@ -23,6 +23,19 @@ final class AdmissionTest {
     }
 
     @Test
+    void aBulkCallerDoesNotLockOutASmallOne() throws Refusal {
+        Admission port = new Admission(32, 320);
+        for (int i = 0; i < 32; i++) {
+            assertThat(port.admit("bulk", 10).isLight()).isFalse();
+        }
+
+        assertThrows(Refusal.class, () -> port.admit("bulk", 0));
+        assertThat(port.admit("small", 10).isLight()).isTrue();
+        assertThat(port.admit("small", 10).isLight()).isTrue();
+        assertThrows(Refusal.class, () -> port.admit("third", 0));
+    }
+
+    @Test
     void callsShareOneBudgetOfBytes() {
         Admission.Permit first = admission.tryAdmit();
         Admission.Permit second = admission.tryAdmit();
