@@ -22,11 +22,12 @@ usage: run.sh [SYSTEM...] [OPTION...]
   --work MICROS      the service's CPU time per request (default: 0; with --network: 200)
   --rate N           requests per second of --operations (default: 5000) or --network (500)
   --seconds N        the duration of each load (default: 3), or of --operations (300)
-  --loads LIST       without --operations or --network: the loads to warm up with and measure, such as closed-1,window-64,open-5000
+  --loads LIST       without --operations or --network: the loads to warm up with and measure, such as closed-1,window-64,open-5000,offered-9000
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given
   --warm-up S        the warm-up in seconds, except for failover setups (default: 60)
   --repeat N         run N rounds, in each of which the systems take turns
   --failover-rate N  requests per second while the leader is killed (default: 500; quick: 100)
+  --outages LIST     how a failover setup loses its leader, once for each of its kills: kill, freeze or vanish (default: kill)
   --kills N          leader kills per failover setup (default: 5; quick: 1)
   --wait-quiet S     before each setup, wait up to S seconds for other programs to be idle (default: 30)
   --results FILE     append the results to this file (default: target/results.jsonl next to this script)
@@ -49,13 +50,14 @@ root=${here%/dsfm-ratis/lab/bench/peers}
 java=${BENCH_JAVA:-java}
 results=$here/target/results.jsonl
 action=measure mode=full setups='' repeat=1 wait_quiet=30 failover_rate='' external='' state='' rate=''
-delay=250 work='' network_option='' warm_up='' loads='' seconds=''
+delay=250 work='' network_option='' warm_up='' loads='' seconds='' outages=''
 systems=() properties=() isolate=()
 while (($#)); do
     case $1 in
         --setups | --results | --class-path) (($# > 1)) || fail "$1 needs a value" ;;
         --repeat | --failover-rate | --kills | --rate | --seconds | --warm-up) [[ ${2:-} =~ ^[1-9][0-9]{0,6}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999999" ;;
-        --loads) [[ ${2:-}, =~ ^((closed-1|(window|open)-[1-9][0-9]{0,5}),)+$ ]] || fail "invalid value: $1=${2:-}, accepted: closed-1, window-N or open-RATE, separated by commas" ;;
+        --loads) [[ ${2:-}, =~ ^((closed-1|(window|open|offered)-[1-9][0-9]{0,5}),)+$ ]] || fail "invalid value: $1=${2:-}, accepted: closed-1, window-N, open-RATE or offered-RATE, separated by commas" ;;
+        --outages) [[ ${2:-}, =~ ^((kill|freeze|vanish),)+$ ]] || fail "invalid value: $1=${2:-}, accepted: kill, freeze or vanish, separated by commas" ;;
         --state) [[ ${2:-} =~ ^[1-9][0-9]{0,3}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999" ;;
         --delay) [[ ${2:-} =~ ^([5-9][0-9]|[1-9][0-9]{2,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 50 to 9999 (microseconds)" ;;
         --work) [[ ${2:-} =~ ^(0|[1-9][0-9]{0,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999 (microseconds)" ;;
@@ -74,6 +76,7 @@ while (($#)); do
         --rate) properties+=("-Dbench.rate=$2") && rate=$2 && shift ;;
         --warm-up) properties+=("-Dbench.warm-up=$2") && warm_up=$2 && shift ;;
         --kills) properties+=("-Dbench.kills=$2") && shift ;;
+        --outages) properties+=("-Dbench.outages=$2") && outages=$2 && shift ;;
         --setups) setups=$2 && shift ;;
         --repeat) repeat=$2 && shift ;;
         --failover-rate) failover_rate=$2 && shift ;;
@@ -93,6 +96,7 @@ done
 [[ -z $work || $mode == full || $mode == network ]] || fail "--work cannot be combined with --$mode"
 [[ -z $warm_up || $mode == full || $mode == network ]] || fail "--warm-up cannot be combined with --$mode"
 [[ -z $loads || $mode == full || $mode == quick ]] || fail "--loads cannot be combined with --$mode"
+[[ -z $outages || $mode == full || $mode == quick ]] || fail "--outages cannot be combined with --$mode"
 [[ -z $seconds || $mode != quick ]] || fail "--seconds cannot be combined with --quick"
 if [[ $mode == operations ]]; then
     state=${state:-256}
@@ -127,7 +131,8 @@ prepare_network() {
 
 [[ $mode != network ]] || work=${work:-200}
 properties+=("-Dbench.work.micros=${work:-0}")
-[[ $mode != network || $action != measure ]] || prepare_network
+[[ $mode == network || $outages != *vanish* ]] || delay=50 # the least, since only the private network is needed
+[[ $mode != network && $outages != *vanish* || $action != measure ]] || prepare_network
 
 # Whether a module's class path is complete, and newer than all sources.
 is_built() {

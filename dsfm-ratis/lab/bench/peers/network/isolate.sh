@@ -5,6 +5,7 @@
 # The command runs at 10.0.0.1, in the namespace that routes between the nodes. Node N, from 0, is at 10.0.(N+1).2, in the
 # namespace that `nsenter --net=DIRECTORY/nodeN` enters. Packets from one node to another leave through the device `detour`, and
 # continue only when delay-line.c sends them back from its peer `line`. Packets from and to the command take the direct route.
+# In a node, a routing rule of priority 1 applies to all packets.
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
 
@@ -28,6 +29,8 @@ build_network_and_run() {
         unshare --net="$namespace" true
         nsenter --net="$namespace" ip -batch - <<COMMANDS
 link set lo up
+rule add priority 2 table local
+rule delete priority 0
 link add eth0 mtu $mtu type veth peer name node$node mtu $mtu netns $$
 address add $subnet.2/24 dev eth0
 link set eth0 up

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Generates the requests and tallies their outcomes, to check them against the servers' final state. */
@@ -32,8 +33,16 @@ final class Ledger {
     }
 
     CompletableFuture<byte[]> send(ClusterClient client) {
+        return send(request -> client.submit(request));
+    }
+
+    CompletableFuture<byte[]> send(ClusterClient client, Duration deadline) {
+        return send(request -> client.submit(request, deadline));
+    }
+
+    private CompletableFuture<byte[]> send(Function<byte[], CompletableFuture<byte[]>> submit) {
         byte[] request = nextRequest();
-        return Sender.catching(() -> client.submit(request)).whenComplete((output, failure) -> {
+        return Sender.catching(() -> submit.apply(request)).whenComplete((output, failure) -> {
             if (failure == null) {
                 acknowledge(output);
             } else {

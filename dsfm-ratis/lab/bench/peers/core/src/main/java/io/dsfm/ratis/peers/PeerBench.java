@@ -91,7 +91,7 @@ public final class PeerBench {
             boolean isWithinExtent = setup.extent().compareTo(widest) <= 0;
             if (isPartOf(mode, setup) && isSelected && isWithinExtent) {
                 MachineUse.awaitQuiet(Integer.parseInt(args[5]));
-                PeerBench bench = new PeerBench(system, setup, mode, results, args[1]);
+                PeerBench bench = new PeerBench(system, withNetworkIfNeeded(setup), mode, results, args[1]);
                 try {
                     hasFailed |= !bench.measure(logs.resolve(setup.name().replaceAll("\\W+", "-")));
                 } catch (Exception e) {
@@ -102,6 +102,12 @@ public final class PeerBench {
             }
         }
         System.exit(hasFailed ? 1 : 0); // some clients leave threads behind
+    }
+
+    private static Setup withNetworkIfNeeded(Setup setup) {
+        boolean isNeeded =
+                setup.kind() == Setup.Kind.FAILOVER && Outage.selected().contains(Outage.VANISH);
+        return isNeeded ? setup.inPrivateNetwork() : setup;
     }
 
     private static Setup.Extent widestExtent(String mode, String selection) {
@@ -122,7 +128,7 @@ public final class PeerBench {
 
     /** Returns whether the verdict is "ok". */
     private boolean measure(Path logs) throws Exception {
-        if (setup.kind() != Setup.Kind.NETWORK) {
+        if (!setup.options().containsKey(PrivateNetwork.OPTION)) {
             return measure(logs, null);
         }
         try (DelayLine line = DelayLine.start(logs)) {
@@ -140,7 +146,7 @@ public final class PeerBench {
             List<String> problems = new ArrayList<>();
             switch (setup.kind()) {
                 case LOAD -> {
-                    measureLoad(generator);
+                    measureLoad(generator, client);
                     measureAllocation(generator, servers.pid(awaitLeader(client)));
                 }
                 case NETWORK -> problems.addAll(measureNetwork(generator, Objects.requireNonNull(line)));
@@ -186,17 +192,17 @@ public final class PeerBench {
         }
     }
 
-    private void measureLoad(LoadGenerator generator) throws Exception {
+    private void measureLoad(LoadGenerator generator, ClusterClient client) throws Exception {
         long endNanos = System.nanoTime() + warmUp.toNanos();
         while (System.nanoTime() - endNanos < 0) {
-            applyLoads(generator, Duration.ofMillis(500), false);
+            applyLoads(generator, client, Duration.ofMillis(500), false);
         }
 
         MachineUse beforeIdle = MachineUse.now();
         TimeUnit.SECONDS.sleep(2);
         record("idle", new Figures().addAll(MachineUse.now().since(beforeIdle)));
 
-        applyLoads(generator, loadTime, true);
+        applyLoads(generator, client, loadTime, true);
     }
 
     /** Runs after the timed loads, because attaching to the leader disturbs it. */
@@ -213,11 +219,20 @@ public final class PeerBench {
     }
 
     /** Applies each selected load once, but skips the rates above one that is not sustained. */
-    private void applyLoads(LoadGenerator generator, Duration time, boolean isRecorded) throws Exception {
+    private void applyLoads(LoadGenerator generator, ClusterClient client, Duration time, boolean isRecorded)
+            throws Exception {
         int rateLimit = Integer.MAX_VALUE;
         for (String name :
                 System.getProperty("bench.loads", isQuick ? QUICK_LOADS : LOADS).split(",", -1)) {
             int size = Integer.parseInt(name.substring(name.indexOf('-') + 1));
+            if (name.startsWith(OfferedLoad.PREFIX)) {
+                if (isRecorded) {
+                    record(name, OfferedLoad.measure(client, ledger, size, time));
+                } else {
+                    generator.closedLoop(FILL_WINDOW, time); // an overload would outlast the warm-up
+                }
+                continue;
+            }
             boolean isOpen = name.startsWith("open-");
             if (isOpen && size > rateLimit) {
                 continue;
@@ -273,8 +288,10 @@ public final class PeerBench {
     private void measureFailovers(ServerCluster servers, ClusterClient client, Sender sender) throws Exception {
         try (FailoverLoad load = FailoverLoad.start(sender, FAILOVER_RATE, Integer.MAX_VALUE)) {
             for (int kills = Integer.getInteger("bench.kills", isQuick ? 1 : 5); kills > 0; kills--) {
-                TimeUnit.MILLISECONDS.sleep(isQuick ? 1_500 : 5_000); // a restarted server may still be warming up
-                measureFailover(servers, servers.cluster().nodes().get(awaitLeader(client)), load);
+                for (Outage outage : Outage.selected()) {
+                    TimeUnit.MILLISECONDS.sleep(isQuick ? 1_500 : 5_000); // a restarted server may still be warming up
+                    measureFailover(outage, servers, servers.cluster().nodes().get(awaitLeader(client)), load);
+                }
             }
             TimeUnit.MILLISECONDS.sleep(500);
         } catch (TimeoutException e) {
@@ -295,17 +312,19 @@ public final class PeerBench {
         throw new IllegalStateException("the client did not find the leader: timeout=" + LEADER_TIMEOUT);
     }
 
-    private void measureFailover(ServerCluster servers, Node leader, FailoverLoad load) throws Exception {
+    private void measureFailover(Outage outage, ServerCluster servers, Node leader, FailoverLoad load)
+            throws Exception {
         long unknownBefore = ledger.unknown();
-        Duration failover = load.timeFailover(() -> servers.kill(leader), LEADER_TIMEOUT);
+        Duration failover = load.timeFailover(() -> outage.begin(servers, leader), LEADER_TIMEOUT);
         TimeUnit.SECONDS.sleep(1);
+        outage.end(servers, leader);
         long restartNanos = System.nanoTime();
         long acknowledged = ledger.acknowledged();
         servers.launch(leader);
         servers.awaitStarted(leader);
         servers.awaitCount(leader, () -> acknowledged);
         record(
-                "failover-" + FAILOVER_RATE,
+                outage.prefix() + FAILOVER_RATE,
                 new Figures()
                         .add("failoverMillis", failover.toNanos() / 1e6)
                         .add("unknownOutcomes", ledger.unknown() - unknownBefore)

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peers;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,23 @@ final class PrivateNetwork {
 
     static String host(int node) {
         return "10.0." + (node + 1) + ".2";
+    }
+
+    /** Drops all packets from and to the node, without an error to their senders. */
+    static void unplug(int node) throws IOException, InterruptedException {
+        changeBlackHole("add", node);
+    }
+
+    static void plugIn(int node) throws IOException, InterruptedException {
+        changeBlackHole("delete", node);
+    }
+
+    /** The rule precedes the lookup of local addresses, so the node drops what arrives, and sends nothing. */
+    private static void changeBlackHole(String action, int node) throws IOException, InterruptedException {
+        ProcessBuilder ip = new ProcessBuilder("ip", "rule", action, "priority", "1", "blackhole");
+        if (onNode(node, ip).inheritIO().start().waitFor() != 0) {
+            throw new IOException("cannot change a route: command=" + ip.command());
+        }
     }
 
     /** Makes the process run in the node's namespace. Its process id stays that of the command. */

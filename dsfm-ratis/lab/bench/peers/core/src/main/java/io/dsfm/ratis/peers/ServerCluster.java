@@ -100,6 +100,10 @@ final class ServerCluster implements AutoCloseable {
         servers.get(node.index()).kill();
     }
 
+    void suspend(Node node) throws IOException, InterruptedException {
+        servers.get(node.index()).process().suspend();
+    }
+
     void stop(Node node) throws IOException, InterruptedException {
         if (!operator.stop(node, servers.get(node.index()))) {
             throw new IOException("a node did not stop in time: node=" + node.index());

@@ -78,6 +78,11 @@ public record Setup(
         return new Setup(name, kind, otherExtent, durability, options, promise);
     }
 
+    Setup inPrivateNetwork() {
+        return new Setup(
+                name, kind, extent, durability, merge(options, Map.of(PrivateNetwork.OPTION, "true")), promise);
+    }
+
     public Setup comparedAt(Durability common) {
         return new Setup(name, kind, extent, durability, options, common);
     }

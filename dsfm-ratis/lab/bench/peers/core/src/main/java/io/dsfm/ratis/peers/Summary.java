@@ -5,6 +5,7 @@ import io.dsfm.ratis.bench.driver.Results;
 import io.dsfm.ratis.harness.report.Columns;
 import io.dsfm.ratis.harness.report.Table;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -36,6 +37,11 @@ public final class Summary {
                         .contains(turn.path("mode").asText()))
                 : all.where("run", args[1]);
         System.out.print(of(selected));
+        if (!selected.where(turn -> turn.has(OfferedLoad.IN_TIME)).isEmpty()) {
+            Path plot = Path.of(args[0]).resolveSibling("overload.svg");
+            System.out.println("\nplot: "
+                    + Files.writeString(plot, OfferedLoad.plot(selected).svg()));
+        }
     }
 
     /** Returns all tables that have a row. */
@@ -43,6 +49,7 @@ public final class Summary {
         Summary summary =
                 new Summary(results.where(turn -> !turn.path("mode").asText().equals("network")));
         summary.addLoads();
+        summary.addOfferedLoads();
         summary.addFailovers();
         summary.addOperations();
         summary.addEvents();
@@ -119,10 +126,27 @@ public final class Summary {
                         kills -> kills.spread("rejoinMillis").text())
                 .add(">unknown outcomes", kills -> median(kills, "unknownOutcomes"))
                 .add(">kills", Results::size);
-        for (String failover : measurements("failover-.*")) {
-            String title = "Failover under " + size(failover) + " requests/s:"
-                    + " from kill -9 of the leader to the first result of a new request (milliseconds)";
-            add(title, columns.table(bySetup(results.of(failover))));
+        for (Outage outage : Outage.values()) {
+            for (String failover : measurements(outage.prefix() + ".*")) {
+                String title = "Failover under " + size(failover) + " requests/s: from " + outage.description
+                        + " to the first result of a new request (milliseconds)";
+                add(title, columns.table(bySetup(results.of(failover))));
+            }
+        }
+    }
+
+    private void addOfferedLoads() {
+        Columns<Results> columns = columns()
+                .add(
+                        ">answered in time/s",
+                        runs -> runs.spread(OfferedLoad.IN_TIME).text())
+                .add(
+                        ">until all have ended (ms)",
+                        runs -> runs.spread(OfferedLoad.RECOVERY).text());
+        for (String load : measurements(OfferedLoad.PREFIX + ".*")) {
+            add(
+                    size(load) + " requests/s offered, with a deadline of " + OfferedLoad.DEADLINE.toSeconds() + " s",
+                    columns.table(bySetup(results.of(load))));
         }
     }
 

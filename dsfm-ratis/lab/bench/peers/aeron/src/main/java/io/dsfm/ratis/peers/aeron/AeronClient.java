@@ -10,6 +10,7 @@ import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.ClusterClient;
 import io.dsfm.ratis.peers.CountingStateMachine;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -28,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class AeronClient implements ClusterClient, EgressListener {
 
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long NO_DEADLINE = Long.MIN_VALUE;
 
-    private record Request(byte[] body, CompletableFuture<byte[]> answer) {}
+    private record Request(byte[] body, CompletableFuture<byte[]> answer, long deadlineNanos) {}
 
     private final Cluster cluster;
     private final MediaDriver driver;
@@ -89,6 +91,10 @@ final class AeronClient implements ClusterClient, EgressListener {
     private int send() {
         int count = 0;
         for (Request request = waiting.peek(); request != null; request = waiting.peek()) {
+            if (request.deadlineNanos() != NO_DEADLINE && System.nanoTime() - request.deadlineNanos() > 0) {
+                waiting.remove().answer().completeExceptionally(new IOException("the deadline has passed"));
+                continue;
+            }
             message.putLong(0, requests);
             message.putBytes(Long.BYTES, request.body());
             if (session.offer(message, 0, message.capacity()) < 0) {
@@ -103,7 +109,15 @@ final class AeronClient implements ClusterClient, EgressListener {
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] body) {
-        Request request = new Request(body, new CompletableFuture<>());
+        return queue(new Request(body, new CompletableFuture<>(), NO_DEADLINE));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submit(byte[] body, Duration deadline) {
+        return queue(new Request(body, new CompletableFuture<>(), System.nanoTime() + deadline.toNanos()));
+    }
+
+    private CompletableFuture<byte[]> queue(Request request) {
         waiting.add(request);
         LockSupport.unpark(thread);
         return request.answer();

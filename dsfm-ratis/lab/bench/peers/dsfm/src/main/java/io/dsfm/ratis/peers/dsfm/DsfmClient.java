@@ -6,6 +6,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.ClusterClient;
@@ -44,6 +45,14 @@ final class DsfmClient implements ClusterClient {
     @Override
     public CompletableFuture<byte[]> submit(byte[] request) {
         return driver.submit(request).thenApply(Result::reply);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submit(byte[] request, Duration deadline) {
+        CompletableFuture<Result> sent = client.trySubmit(request, SubmitOptions.DEFAULT.withDeadline(deadline));
+        return sent == null
+                ? CompletableFuture.failedFuture(new IllegalStateException("the window is full"))
+                : sent.thenApply(Result::reply);
     }
 
     private void onUnconfirmed(DsfmDriver.Unconfirmed reason) {

@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class FrontClient implements ClusterClient {
     private record Request(byte[] body, CompletableFuture<byte[]> answer) {}
 
     private final List<InetSocketAddress> nodes;
+    private final long silenceNanos;
     private final Queue<Request> waiting = new ConcurrentLinkedQueue<>();
     /** The connection to the presumed leader. */
     private volatile @Nullable Connection connection;
@@ -30,7 +32,9 @@ final class FrontClient implements ClusterClient {
     private volatile int suggestedLeader = -1;
     private volatile boolean closed;
 
-    FrontClient(List<InetSocketAddress> nodes) {
+    /** The client leaves a node that has answered none of its requests for {@code silenceMillis}. */
+    FrontClient(List<InetSocketAddress> nodes, int silenceMillis) {
+        this.silenceNanos = TimeUnit.MILLISECONDS.toNanos(silenceMillis);
         this.nodes = nodes;
         Daemons.start("leader search", this::searchLeader);
     }
@@ -39,7 +43,8 @@ final class FrontClient implements ClusterClient {
         try {
             for (int next = 0; !closed; next = (next + 1) % nodes.size()) {
                 connect(suggestedLeader >= 0 ? suggestedLeader : next);
-                while (connection != null) {
+                for (Connection leader = connection; leader != null; leader = connection) {
+                    leader.closeIfSilent();
                     sendWaiting();
                     Thread.sleep(RETRY_MILLIS);
                 }
@@ -90,11 +95,21 @@ final class FrontClient implements ClusterClient {
         private final AtomicLong numbers = new AtomicLong();
         private final Map<Long, Request> sent = new ConcurrentHashMap<>();
         private volatile boolean broken;
+        private volatile long heardNanos = System.nanoTime();
 
         Connection(int node, Socket socket) throws IOException {
             this.node = node;
             this.frames = new Frames(socket);
             frames.start(this);
+        }
+
+        void closeIfSilent() {
+            if (sent.isEmpty()) {
+                heardNanos = System.nanoTime();
+            } else if (System.nanoTime() - heardNanos > silenceNanos) {
+                frames.close();
+                closed();
+            }
         }
 
         void send(Request request) {
@@ -108,7 +123,11 @@ final class FrontClient implements ClusterClient {
 
         @Override
         public void receive(Frames.Frame frame) {
+            heardNanos = System.nanoTime();
             Request request = sent.remove(frame.number());
+            if (request == null) {
+                return; // the connection was given up
+            }
             switch (frame.kind()) {
                 case Frames.OUTPUT -> request.answer().complete(frame.body());
                 case Frames.NOT_LEADER -> {

@@ -42,6 +42,7 @@ import org.jgroups.raft.StateMachine;
  * jgroups-raft over TCP. It has no external client, so each node runs a {@link FrontServer}.
  *
  * <p>Options: {@code fsync}; {@code tcpNoDelay}; {@code verifySuspectMillis}, the time before a disconnected node is declared failed;
+ * {@code heartbeatTimeoutMillis}, after which the nodes suspect a silent one, and the client leaves it;
  * {@code resendMillis}, how long the leader must be idle before it resends entries to a follower;
  * {@code maxLogMebibytes}, the log size that triggers a snapshot.
  */
@@ -58,6 +59,8 @@ public final class JGroupsSystem implements SystemUnderTest {
     private static final Map<String, String> LARGE_STATE = Setup.merge(RESEND, Map.of("maxLogMebibytes", "1024"));
 
     private static final Map<String, String> SHORT_TIMEOUT = Map.of("verifySuspectMillis", "150");
+    private static final Map<String, String> SHORT_HEARTBEAT = Map.of("heartbeatTimeoutMillis", "300");
+    private static final int HEARTBEATS_PER_TIMEOUT = 5;
 
     @Override
     public String name() {
@@ -80,7 +83,10 @@ public final class JGroupsSystem implements SystemUnderTest {
                 Setup.network("file log", Durability.MEMORY, Map.of()),
                 Setup.network("file log, TCP_NODELAY", Durability.MEMORY, NO_DELAY),
                 Setup.failover("verify suspect 1000 ms (default)", "page cache (default)", RESEND),
-                Setup.failover("verify suspect 150 ms", "page cache (default)", Setup.merge(RESEND, SHORT_TIMEOUT))
+                Setup.failover(
+                                "verify suspect 150 ms, heartbeat timeout 300 ms",
+                                "page cache (default)",
+                                Setup.merge(Setup.merge(RESEND, SHORT_TIMEOUT), SHORT_HEARTBEAT))
                         .in(Extent.QUICK),
                 Setup.operations("defaults", "page cache (default)", LARGE_STATE),
                 Setup.operations("short timeouts", "page cache (default)", Setup.merge(LARGE_STATE, SHORT_TIMEOUT))
@@ -106,6 +112,9 @@ public final class JGroupsSystem implements SystemUnderTest {
         transport.tcpNodelay(cluster.option("tcpNoDelay", transport.tcpNodelay()));
         VERIFY_SUSPECT2 verifySuspect = new VERIFY_SUSPECT2();
         verifySuspect.setTimeout(cluster.option("verifySuspectMillis", (int) verifySuspect.getTimeout()));
+        FD_ALL3 heartbeats = new FD_ALL3();
+        heartbeats.setTimeout(cluster.option("heartbeatTimeoutMillis", (int) heartbeats.getTimeout()));
+        heartbeats.setInterval(heartbeats.getTimeout() / HEARTBEATS_PER_TIMEOUT);
         JChannel channel = new JChannel(
                 transport,
                 new TCPPING()
@@ -115,7 +124,7 @@ public final class JGroupsSystem implements SystemUnderTest {
                         .portRange(0),
                 new MERGE3(),
                 new FD_SOCK2().setOffset(1).setPortRange(1),
-                new FD_ALL3(),
+                heartbeats,
                 verifySuspect,
                 new NAKACK2().useMcastXmit(false),
                 new UNICAST3(),
@@ -153,9 +162,11 @@ public final class JGroupsSystem implements SystemUnderTest {
 
     @Override
     public ClusterClient connect(Cluster cluster) {
-        return new FrontClient(cluster.nodes().stream()
-                .map(node -> new InetSocketAddress(node.host(), node.port(0)))
-                .toList());
+        return new FrontClient(
+                cluster.nodes().stream()
+                        .map(node -> new InetSocketAddress(node.host(), node.port(0)))
+                        .toList(),
+                cluster.option("heartbeatTimeoutMillis", (int) new FD_ALL3().getTimeout()));
     }
 
     private record Machine(CountingStateMachine machine) implements StateMachine {
