@@ -90,6 +90,7 @@ final class BulkCallerTest {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
             }
             executed.incrementAndGet();
+            outputs.reply(new byte[0]);
         }
 
         @Override

@@ -115,6 +115,8 @@ public final class JGroupsSystem implements SystemUnderTest {
         FD_ALL3 heartbeats = new FD_ALL3();
         heartbeats.setTimeout(cluster.option("heartbeatTimeoutMillis", (int) heartbeats.getTimeout()));
         heartbeats.setInterval(heartbeats.getTimeout() / HEARTBEATS_PER_TIMEOUT);
+        // One thread sends to all nodes, so a connection attempt to a silent host delays the heartbeats.
+        transport.setSockConnTimeout((int) Math.min(transport.getSockConnTimeout(), heartbeats.getInterval()));
         JChannel channel = new JChannel(
                 transport,
                 new TCPPING()
