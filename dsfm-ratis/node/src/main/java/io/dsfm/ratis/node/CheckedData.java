@@ -71,7 +71,8 @@ record CheckedData(
         new ConfigurationFile(raft, members.index(), members.voters(), members.observers()).repair(logDamage != null);
 
         long cutIndex = logDamage == null ? LogDamage.NO_CUT : logDamage.cutIndex();
-        long committedIndex = stored.status() == JoinStatus.FULL ? log.committedIndex() : -1;
+        boolean isWhole = stored.status() == JoinStatus.FULL && logDamage == null;
+        long committedIndex = isWhole ? StoredCommit.find(raft, StoredState.resultsDirectory(directory)) : -1;
         LogFiles logFiles = new LogFiles(synced, raft.damagedFiles(), cutIndex, committedIndex);
         if (joinDamage == null && logDamage == null) {
             return new CheckedData(stored, log, logFiles, null);

@@ -5,6 +5,7 @@ import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.results.StoredResults;
 import io.dsfm.ratis.stored.snapshot.RestoreRecord;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
@@ -26,13 +27,24 @@ record DiskSpace(NodeConfig config, Path directory) {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
-    /** For the votes, the small files and the entries that admit no input. */
-    private static final long MARGIN_BYTES = 512 << 10;
+    /** For the small files that a start writes. */
+    private static final long START_BYTES = 128 << 10;
+
+    /** For the inputs that arrive before a shortage is noticed. A large open segment shows a heavy load, so its size counts instead. */
+    private static final long MARGIN_BYTES_MIN = 512 << 10;
 
     /** Whether more inputs could leave the node unable to restart. */
     boolean isShort() {
-        return hasLessThan(MARGIN_BYTES + config.snapshots().segmentBytes())
-                && hasLessThan(MARGIN_BYTES + openSegmentBytes());
+        if (!isLow()) {
+            return false;
+        }
+        long openBytes = openSegmentBytes();
+        return hasLessThan(openBytes + Math.max(openBytes, MARGIN_BYTES_MIN));
+    }
+
+    /** Whether space may get short within one segment. */
+    boolean isLow() {
+        return hasLessThan(MARGIN_BYTES_MIN + 3L * config.snapshots().segmentBytes());
     }
 
     private boolean hasLessThan(long bytes) {
@@ -55,25 +67,22 @@ record DiskSpace(NodeConfig config, Path directory) {
     }
 
     /**
-     * If there is no room for another segment and its copy, deletes what the configured limits do not keep. A running node does that only
-     * after it has written more. Call it before the node reads its log.
+     * If space {@link #isLow}, deletes the results that the configured limits do not keep. A running node does that only after it has
+     * written more. Old snapshots and log go only if the start could not succeed otherwise, because the newest snapshot may not restore.
+     * Call it before the node reads its log.
      */
-    void applyLimitsIfShort() throws IOException {
-        if (!hasLessThan(MARGIN_BYTES + 2L * config.snapshots().segmentBytes())) {
+    void makeRoomForStart() throws IOException {
+        if (!isLow()) {
             return;
         }
-        long freeBytes = directory.toFile().getUsableSpace();
         StoredResults.trim(
                 StoredState.resultsDirectory(directory), config.stream().diskBytes());
-        // The old log may be the only way back to a state.
-        if (Files.isDirectory(raft().snapshots()) && !RestoreRecord.hasFailures(raft().path())) {
+        long copiedBytes = CleanShutdownFile.exists(directory) ? 0 : openSegmentBytes();
+        boolean mayCompact = Files.isDirectory(raft().snapshots()) && !RestoreRecord.hasFailures(raft().path());
+        if (mayCompact && hasLessThan(START_BYTES + copiedBytes)) {
+            LOG.warn("the disk is full, deleting the snapshots and log beyond snapshots.kept: directory={}", directory);
             compact();
         }
-        LOG.warn(
-                "the disk is nearly full, so the node has deleted whatever exceeds snapshots.kept and stream.disk-bytes:"
-                        + " freeBytesBefore={}, freeBytes={}",
-                freeBytes,
-                directory.toFile().getUsableSpace());
     }
 
     private void compact() throws IOException {

@@ -38,6 +38,7 @@ import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.disk.Scrubber;
 import io.dsfm.ratis.support.memory.HeapUsage;
+import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.IOException;
@@ -222,6 +223,13 @@ final class NodeParts {
         access.tokens().start(config, access.callers(), metrics);
         Gateway gateway = openPorts();
         snapshotParts.loader().start();
+        if (new DiskSpace(config, stored.directory()).isLow()) { // the operator may have lowered snapshots.kept
+            var unused = snapshotParts
+                    .loader()
+                    .outcome()
+                    .thenRunAsync(
+                            snapshotParts.snapshots()::compactAfterStart, task -> Daemons.start("compaction", task));
+        }
         maintenance.start(config);
         scrub.scrubber().start();
         return gateway;
@@ -433,8 +441,10 @@ final class NodeParts {
             execution.stream().stop();
             snapshotParts.snapshots().awaitJob();
             versions.change().archive();
-            stored.recovery().close();
-            stored.lastCalls().close();
+            if (shouldFlush) { // otherwise a write may hang, and the garbage collector closes the files
+                stored.recovery().close();
+                stored.lastCalls().close();
+            }
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

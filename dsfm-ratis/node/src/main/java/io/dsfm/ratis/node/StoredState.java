@@ -76,7 +76,7 @@ record StoredState(
         try {
             RaftDirectory raft = RaftDirectory.of(directory, configured.group());
             SnapshotStore.deleteLeftovers(raft); // first, because the repairs need room
-            new DiskSpace(configured, directory).applyLimitsIfShort();
+            new DiskSpace(configured, directory).makeRoomForStart();
             Members members =
                     new Members(configured.members(), MemberListFile.readOrRepair(directory, configured.members()));
             String difference = members.difference(configured.node());

@@ -72,10 +72,23 @@ public final class ResultCheck {
         if (checkpoint.sequence() > lastCommitted.sequence() && !isInSnapshot(checkpoint)) {
             lastCommitted = checkpoint;
             if (pending.size() == PENDING_MAX) {
-                pending.removeLast();
+                thinOutPending();
             }
             pending.add(checkpoint);
             compare();
+        }
+    }
+
+    /** Keeps about half, evenly spaced, because a replay holds all outputs between two of them. */
+    private void thinOutPending() {
+        long spacing = (pending.getLast().sequence() - pending.getFirst().sequence()) / (PENDING_MAX / 2) + 1;
+        long nextSequence = 0;
+        for (int left = pending.size(); left > 0; left--) {
+            CheckpointAt checkpoint = pending.remove();
+            if (checkpoint.sequence() >= nextSequence) {
+                pending.add(checkpoint);
+                nextSequence = checkpoint.sequence() + spacing;
+            }
         }
     }
 

@@ -46,13 +46,14 @@ public final class LastCalls {
     private static final int POSITION = 16;
     private static final int SEQUENCE = 24;
 
-    // A slot: its state, three calls, a flag, and the digest of the current input.
+    // A slot: its state, three calls, a flag, the digest of the current input, and the last entry before a query.
     private static final int STATE = 0;
     private static final int CURRENT = 8;
     private static final int FINISHED = 40;
     private static final int CRASHED_BEFORE = 72;
     private static final int IS_SUSPECT = 104;
     private static final int INPUT_DIGEST = 112;
+    private static final int LAST_INDEX = 120;
 
     /** Tells version 1.0, after a downgrade, that its record of finished calls has a gap. */
     private static final long INCOMPLETE = Long.MAX_VALUE;
@@ -100,7 +101,12 @@ public final class LastCalls {
             this.file = file;
             this.offset = offset;
             this.bytes = bytes;
-            this.resumedIndex = bytes.getLong(CURRENT + INDEX);
+            this.resumedIndex = lastIndex();
+        }
+
+        private long lastIndex() {
+            long index = bytes.getLong(CURRENT + INDEX);
+            return index == 0 ? bytes.getLong(LAST_INDEX) : index;
         }
 
         void onEnter(MachineCall.Kind kind, long term, long index, long position, long sequence) {
@@ -166,6 +172,7 @@ public final class LastCalls {
         }
 
         private void putQuery(long digest) {
+            bytes.putLong(LAST_INDEX, lastIndex());
             put(CURRENT, 0, 0, digest, 0);
             bytes.putLong(IS_SUSPECT, 0);
             bytes.putLong(STATE, QUERY);
@@ -237,11 +244,13 @@ public final class LastCalls {
         }
     }
 
-    private LastCalls(RecordFile file, ByteBuffer content, int instances) {
+    private LastCalls(Path path, RecordFile file, ByteBuffer content, int instances) throws IOException {
         this.file = file;
         this.instances = instances;
         for (int at = SLOT_BYTES; at + SLOT_BYTES <= content.limit(); at += SLOT_BYTES) {
-            slots.add(new Slot(file, at, content.slice(at, SLOT_BYTES).order(ByteOrder.LITTLE_ENDIAN)));
+            // Racing instances must not wait for one another's lock.
+            RecordFile own = slots.size() < instances ? RecordFile.open(path, 0) : file;
+            slots.add(new Slot(own, at, content.slice(at, SLOT_BYTES).order(ByteOrder.LITTLE_ENDIAN)));
         }
     }
 
@@ -255,7 +264,7 @@ public final class LastCalls {
                 .put(bytes)
                 .flip();
 
-        LastCalls calls = new LastCalls(file, content, instances);
+        LastCalls calls = new LastCalls(directory.resolve(FILE), file, content, instances);
         calls.takeOver(content);
         content.get(0, bytes);
         file.write(0, bytes);
@@ -264,6 +273,9 @@ public final class LastCalls {
 
     /** Later calls are not recorded. */
     public void close() throws IOException {
+        for (Slot slot : slots) {
+            slot.file.close();
+        }
         file.close();
     }
 

@@ -8,6 +8,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotSource;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -617,6 +618,23 @@ public final class Snapshots {
             SnapshotName stored = store.publish(file, sealed);
             version.update();
             return stored;
+        }
+    }
+
+    /** Compacts without waiting for another snapshot, provided that the instances have a state and all snapshots are usable. */
+    public void compactAfterStart() {
+        try {
+            for (SnapshotName snapshot : store.list()) {
+                if (store.isRefused(snapshot.entry()) || !SnapshotFile.isIntact(snapshot.file())) {
+                    return;
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot read the snapshots, keeping all of them: {}", e.toString());
+            return;
+        }
+        if (execution.isFit()) {
+            compact();
         }
     }
 

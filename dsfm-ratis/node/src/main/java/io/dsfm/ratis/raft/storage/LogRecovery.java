@@ -61,9 +61,8 @@ public record LogRecovery(
      *
      * @param missing the last released result if it may be missing from the log, otherwise {@link Watermark#NONE}
      * @param damage the damage that only other nodes can repair, or null
-     * @param committedIndex an entry of the log that is known to be committed, or -1
      */
-    public record Outcome(Watermark missing, @Nullable LogDamage damage, long committedIndex) {}
+    public record Outcome(Watermark missing, @Nullable LogDamage damage) {}
 
     /**
      * Checks the log, and repairs what needs no other node.
@@ -75,7 +74,7 @@ public record LogRecovery(
         EntryId covered = group.newestSnapshot();
         boolean isNew = covered.index() < 0 && newest.index() < 0 && (!Files.isDirectory(current) || isEmpty(current));
         if (isNew) {
-            return new Outcome(Watermark.NONE, null, -1); // the node crashed during its first start
+            return new Outcome(Watermark.NONE, null); // the node crashed during its first start
         }
 
         StoredVote vote = StoredVote.read(current);
@@ -106,7 +105,7 @@ public record LogRecovery(
 
         LogDamage damage = findDamage(log, covered, record);
         if (damage != null) {
-            return new Outcome(releasedAfter(covered, vote), withSnapshots(damage, covered), -1);
+            return new Outcome(releasedAfter(covered, vote), withSnapshots(damage, covered));
         }
 
         EntryId last = log.lastIndex() > covered.index() ? new EntryId(log.lastTerm(), log.lastIndex()) : covered;
@@ -125,8 +124,7 @@ public record LogRecovery(
                     newest.index(),
                     newest.sequence());
         }
-        // Only committed results are stored.
-        return new Outcome(releasedAfter(last, vote), null, newest.index() <= last.index() ? newest.index() : -1);
+        return new Outcome(releasedAfter(last, vote), null);
     }
 
     /** It precedes the survey, which would otherwise see pages that the kernel may drop at any time. */

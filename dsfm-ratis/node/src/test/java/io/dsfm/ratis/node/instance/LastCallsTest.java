@@ -47,7 +47,10 @@ final class LastCallsTest {
     @Test
     void findsACrashOfABusyInstanceWhenItRecurs() throws IOException {
         long fatal = 55_555;
-        executeUntil(open().slot(0), fatal);
+        LastCalls.Slot first = open().slot(0);
+        executeUntil(first, fatal - 100);
+        first.onQuery(1);
+        first.onIdle();
 
         LastCalls second = open();
         assertThat(second.crashes()).isEmpty();

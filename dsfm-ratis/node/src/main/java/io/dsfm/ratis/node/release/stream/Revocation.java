@@ -64,6 +64,10 @@ final class Revocation {
         }
     }
 
+    long lastIndex() {
+        return last.index();
+    }
+
     /** Earlier versions write no checksum, and ignore it. */
     private static ByteBuffer withoutChecksum(byte[] bytes) throws IOException {
         int length = bytes.length - bytes.length % CHOICE_BYTES;

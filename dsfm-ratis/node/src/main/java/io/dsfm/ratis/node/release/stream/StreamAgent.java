@@ -132,6 +132,13 @@ public final class StreamAgent implements Runnable {
         this.gapRecord = new GapRecord(directory, store);
     }
 
+    /** Returns the index of the last choice that is stored with the results in a directory, or 0. */
+    public static long lastChoiceIndex(Path directory) {
+        Revocation stored = new Revocation(directory);
+        stored.load();
+        return stored.lastIndex();
+    }
+
     /** Says where damaged files go. Call it before {@link #start}. */
     public void setAsideWith(SetAside keeper) {
         store.setAsideWith(keeper);
