@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the group deduplicates them, so a caller sees only latency. The client also enforces deadlines, so no call needs a
  * timer here.
  *
- * <p>A client's inputs wait in order. While they wait long, {@linkplain CallOptions#isLight light} ones go through a second client.
+ * <p>A client's inputs wait in order. While they wait long or fill its window, {@linkplain CallOptions#isLight light} ones go through a second client.
  *
  * <p>Threading: thread-safe; only {@link #close} blocks. Futures complete on the client's thread and never fail.
  */
@@ -86,7 +86,15 @@ public final class Forwarder implements Forwarding {
         SubmitOptions submit =
                 new SubmitOptions(options.release(), timeout, options.key(), caller, vouchers.apply(options.caller()));
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        send(options.isLight() && hasBacklog ? light : main, input, submit, options.trace(), decoder, answer, true);
+        send(
+                options.isLight() && hasBacklog ? light : main,
+                options.isLight(),
+                input,
+                submit,
+                options.trace(),
+                decoder,
+                answer,
+                true);
         return answer;
     }
 
@@ -129,6 +137,7 @@ public final class Forwarder implements Forwarding {
 
     private void send(
             SharedClient shared,
+            boolean mayUseLight,
             byte[] input,
             SubmitOptions options,
             @Nullable CallTrace trace,
@@ -144,6 +153,10 @@ public final class Forwarder implements Forwarding {
         }
         CompletableFuture<Result> sent =
                 trace == null ? current.trySubmit(input, options) : current.trySubmit(input, options, trace::onTiming);
+        if (sent == null && mayUseLight) {
+            send(light, false, input, options, trace, decoder, answer, isFirst);
+            return;
+        }
         if (sent == null) {
             answer.complete(Answer.notExecuted(
                     Code.RESOURCE_EXHAUSTED,
@@ -161,7 +174,15 @@ public final class Forwarder implements Forwarding {
             shared.replaceIfBroken(current, failure);
             long leftNanos = deadlineNanos - System.nanoTime();
             if (isFirst && failure instanceof SessionLostException lost && !lost.mayBeExecuted()) {
-                send(shared, input, options.withDeadline(Duration.ofNanos(leftNanos)), trace, decoder, answer, false);
+                send(
+                        shared,
+                        mayUseLight,
+                        input,
+                        options.withDeadline(Duration.ofNanos(leftNanos)),
+                        trace,
+                        decoder,
+                        answer,
+                        false);
             } else {
                 answer.complete(Failures.ofSubmit(failure, leftNanos <= 0));
             }

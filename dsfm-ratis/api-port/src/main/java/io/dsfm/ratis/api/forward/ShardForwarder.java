@@ -210,7 +210,7 @@ public final class ShardForwarder implements Forwarding {
 
     private CompletableFuture<Answer> send(int shard, byte[] call, CallOptions options, Sending sending) {
         String name = names.get(shard);
-        if (!shares.tryTake(shard, call.length)) {
+        if (!shares.tryTake(shard, call.length, options.isLight())) {
             return completedFuture(Answer.notExecuted(
                             Code.RESOURCE_EXHAUSTED,
                             "too many calls from this node are waiting for one shard, retry with backoff: shard="

@@ -11,6 +11,8 @@ package io.dsfm.ratis.api.forward;
  */
 final class Shares {
 
+    private static final double LIGHT_FACTOR = 1.125;
+
     private final int[] calls;
     private final long[] bytes;
     private int freeCalls;
@@ -23,8 +25,10 @@ final class Shares {
         freeBytes = bytesMax;
     }
 
-    synchronized boolean tryTake(int shard, int sizeBytes) {
-        boolean hasItsShare = calls[shard] >= freeCalls || bytes[shard] >= freeBytes;
+    /** A light call may exceed the share a little, so that a bulk caller cannot lock it out. */
+    synchronized boolean tryTake(int shard, int sizeBytes, boolean isLight) {
+        double factor = isLight ? LIGHT_FACTOR : 1;
+        boolean hasItsShare = calls[shard] >= factor * freeCalls || bytes[shard] >= factor * freeBytes;
         if (hasItsShare && calls.length > 1) {
             return false;
         }
