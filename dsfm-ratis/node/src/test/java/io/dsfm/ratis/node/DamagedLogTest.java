@@ -146,6 +146,7 @@ final class DamagedLogTest {
                 group.node(victim).parts().log().closeSegment();
             }
             group.stop(victim);
+            FileTree.delete(directory.resolve(victim).resolve("stream")); // the results would show a commit
             group.isolate(victim); // so that it executes its log, but learns of no commit
             DsfmNode node = group.start(victim);
             TestGroup.eventually("it has executed its log", node::isWaitingForLeader);
