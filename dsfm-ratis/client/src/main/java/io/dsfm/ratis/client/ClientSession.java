@@ -208,7 +208,7 @@ final class ClientSession {
 
     /** Otherwise an overloaded group would spend its capacity on the oldest requests, whose results come too late. */
     private boolean giveUpIfLate(Request request, long nowNanos) {
-        boolean isLate = congestion.isTooLate(request.deadlineNanos, nowNanos);
+        boolean isLate = congestion.isTooLate(request.deadlineNanos, waiting.size(), nowNanos);
         if (isLate) {
             fail(request, FailureCode.NOT_SERVED.mark(request.failure(RefusedException.Reason.DEADLINE, TOO_LATE)));
         }
@@ -250,10 +250,17 @@ final class ClientSession {
             default -> {
                 Request request = numbers.get(outcome.requestNumber());
                 if (request != null) {
-                    congestion.onOutcome(nowNanos - request.sentNanos);
+                    measure(request, nowNanos);
                 }
                 onResult(numbers, outcome);
             }
+        }
+    }
+
+    private void measure(Request answered, long nowNanos) {
+        congestion.onOutcome(nowNanos - answered.sentNanos);
+        if (!answered.isSkipSent && answered.deadlineNanos - nowNanos < 0) {
+            congestion.onLateResult(nowNanos - answered.sentNanos);
         }
     }
 

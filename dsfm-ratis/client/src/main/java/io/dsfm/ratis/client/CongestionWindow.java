@@ -24,9 +24,15 @@ final class CongestionWindow {
     private long neededNanos;
     private long estimatedUntilNanos;
 
+    /** The longest latency of a call that has missed its deadline during this overload. */
+    private long missedNanos;
+
     /** The leader has refused the request after {@code taken} unsettled ones, and needs {@code lagNanos} for one that it takes. */
     void onOverload(long taken, long lagNanos, long nowNanos) {
         size = Math.max(1, Math.min(size, taken));
+        if (!isOverloaded(nowNanos)) {
+            missedNanos = 0;
+        }
         if (pausedUntilNanos <= nowNanos) {
             pausedUntilNanos = nowNanos + backoff.nextNanos();
         }
@@ -43,6 +49,11 @@ final class CongestionWindow {
         }
     }
 
+    /** A call was answered after its deadline, this long after it was sent. */
+    void onLateResult(long latencyNanos) {
+        missedNanos = Math.max(missedNanos, latencyNanos);
+    }
+
     boolean isOverloaded(long nowNanos) {
         return nowNanos < estimatedUntilNanos;
     }
@@ -56,8 +67,14 @@ final class CongestionWindow {
         return pausedUntilNanos;
     }
 
-    /** Whether a request that is sent now would be executed, but answered only after its deadline. */
-    boolean isTooLate(long deadlineNanos, long nowNanos) {
-        return isOverloaded(nowNanos) && deadlineNanos - nowNanos < neededNanos;
+    /**
+     * Whether a request that is sent now would be executed, but answered only after its deadline. The leader's estimate leaves out the
+     * network and the spread of latencies, which late results show. A doubtful request is given up only if others can take its place.
+     *
+     * @param waiting how many later requests are unsent
+     */
+    boolean isTooLate(long deadlineNanos, int waiting, long nowNanos) {
+        long doubtfulNanos = waiting >= size ? missedNanos + missedNanos / 2 : 0;
+        return isOverloaded(nowNanos) && deadlineNanos - nowNanos < Math.max(neededNanos, doubtfulNanos);
     }
 }

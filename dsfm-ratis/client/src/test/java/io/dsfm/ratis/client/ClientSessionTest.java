@@ -67,6 +67,27 @@ class ClientSessionTest {
     }
 
     @Test
+    void afterALateResultGivesUpDoubtfulRequestsWhileOthersCanReplaceThem() {
+        long latencyNanos = 400_000_000;
+        session.onOpened(opened(1));
+        submit(latencyNanos - 1);
+        Request doubtful = submit(2 * latencyNanos);
+        numbers();
+        session.onRefused(overload(2, 1_000), nanos);
+        submit(10 * latencyNanos);
+        Request last = submit(2 * latencyNanos);
+        nanos = latencyNanos;
+
+        onOutcome(outcome(1, OutcomeKind.EXECUTED));
+
+        assertThat(nextBatch().getRequestsList()).extracting(Submit::getSkip).containsExactly(true, false);
+        assertThat(reasonOf(doubtful)).isEqualTo(RefusedException.Reason.DEADLINE);
+        onOutcome(outcome(2, OutcomeKind.SKIPPED));
+        assertThat(numbers()).containsExactly(4L);
+        assertThat(last).isNotDone();
+    }
+
+    @Test
     void aQuickResultOutweighsTheLeadersEstimate() {
         long deadlineNanos = 10_000_000_000L;
         session.onOpened(opened(1));
