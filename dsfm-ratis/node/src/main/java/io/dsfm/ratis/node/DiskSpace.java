@@ -33,13 +33,16 @@ record DiskSpace(NodeConfig config, Path directory) {
     /** For the inputs that arrive before a shortage is noticed. A large open segment shows a heavy load, so its size counts instead. */
     private static final long MARGIN_BYTES_MIN = 512 << 10;
 
+    /** More does not arrive in that time, however large the segments are. */
+    private static final long MARGIN_BYTES_MAX = 256L << 20;
+
     /** Whether more inputs could leave the node unable to restart. */
     boolean isShort() {
         if (!isLow()) {
             return false;
         }
         long openBytes = openSegmentBytes();
-        return hasLessThan(openBytes + Math.max(openBytes, MARGIN_BYTES_MIN));
+        return hasLessThan(openBytes + Math.min(Math.max(openBytes, MARGIN_BYTES_MIN), MARGIN_BYTES_MAX));
     }
 
     /** Whether space may get short within one segment. */
