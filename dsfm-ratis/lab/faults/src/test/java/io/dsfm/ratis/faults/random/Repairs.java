@@ -2,6 +2,7 @@ package io.dsfm.ratis.faults.random;
 
 import io.dsfm.ratis.faults.random.Bug.Symptom;
 import io.dsfm.ratis.faults.random.Coverage.Event;
+import io.dsfm.ratis.faults.random.Plan.Trait;
 import io.dsfm.ratis.faults.random.Promise.Remedy;
 import io.dsfm.ratis.faults.random.Step.Action;
 import io.dsfm.ratis.faults.random.Violation.Check;
@@ -58,8 +59,10 @@ record Repairs(Plan plan, Hosts hosts, Coverage coverage, Consumer<Violation> re
         };
     }
 
-    private static boolean isStarvation(Event event) {
-        return !event.wasQuiet() && event.message().contains("reason=STALLED");
+    /** When a machine becomes slow, an instance that was a moment behind another needs seconds for the same inputs. */
+    private boolean isStarvation(Event event) {
+        boolean mayStarve = !event.wasQuiet() || plan.has(Trait.UNEVEN_MACHINES);
+        return mayStarve && event.message().contains("reason=STALLED");
     }
 
     private boolean hasStarved(String node) {
