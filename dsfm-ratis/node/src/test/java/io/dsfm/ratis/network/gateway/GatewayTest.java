@@ -34,6 +34,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -337,6 +339,22 @@ class GatewayTest {
             group.lead(null);
             assertThat(client.read().getLeaderChanged().getLeader()).isEqualTo(Leader.getDefaultInstance());
             assertThat(client.shakeHands().getWelcome().getLeader()).isEqualTo(Leader.getDefaultInstance());
+        }
+    }
+
+    /** The client's own pings wait behind its request. */
+    @Test
+    void tellsAClientThatItsRequestIsStillArriving() throws IOException {
+        try (RawClient client = connect(TIMEOUTS)) {
+            client.shakeHands();
+
+            client.sendBytes((byte) 0, (byte) 1, (byte) 0, (byte) 0); // the length of a frame that is never completed
+            for (int bytes = 0; bytes < 2_000 && !client.hasUnreadBytes(); bytes++) {
+                client.sendBytes((byte) 0);
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10)); // a slow link
+            }
+
+            assertThat(client.read().getPong().getReceiving()).isTrue();
         }
     }
 

@@ -50,6 +50,10 @@ final class RawClient implements AutoCloseable {
         return read();
     }
 
+    boolean hasUnreadBytes() throws IOException {
+        return in.available() > 0;
+    }
+
     NodeFrame read() throws IOException {
         return NodeFrame.parseFrom(in.readNBytes(in.readInt()));
     }

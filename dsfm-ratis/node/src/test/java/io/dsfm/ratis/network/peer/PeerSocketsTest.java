@@ -9,6 +9,7 @@ import io.dsfm.ratis.peer.Claim;
 import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.peer.PeerBody;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerReceiver;
 import io.dsfm.ratis.proto.Peer;
@@ -16,6 +17,7 @@ import io.dsfm.ratis.wire.SocketTransport;
 import io.netty.channel.EventLoopGroup;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -217,6 +219,54 @@ final class PeerSocketsTest {
             assertThat(in.readByte()).isZero();
             assertThat(in.readLong()).as("no question").isZero();
             assertThat(first.isConnected("n2")).isFalse();
+        }
+    }
+
+    /** Only the reply to an append acknowledges entries or confirms leadership. */
+    @Test
+    void neitherAKeepAliveNorAPartialReplyAnswersARequest() throws Exception {
+        Events events = new Events();
+        try (ServerSocket other = new ServerSocket(ports.get(1), 10, InetAddress.getLoopbackAddress());
+                PeerSockets first = startWithLongTimeout(events);
+                Socket link = welcome(other)) {
+            assertThat(events.next()).isEqualTo("up n2");
+            CompletableFuture<byte[]> answer = first.ask("n2", MESSAGE, new byte[] {7});
+            byte[] reply = replyTo(link, MESSAGE, new byte[] {8, 9});
+
+            link.getOutputStream().write(frame(Frame.REPLY, new byte[0])); // a keep-alive
+            link.getOutputStream().write(reply, 0, reply.length - 1);
+            link.shutdownOutput();
+
+            assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS)).hasMessageContaining("connection lost");
+        }
+    }
+
+    @Test
+    void urgentRequestsPassBulkDataOnASecondConnectionThatEndsWithTheFirst() throws Exception {
+        Events events = new Events();
+        try (ServerSocket other = new ServerSocket(ports.get(1), 10, InetAddress.getLoopbackAddress());
+                PeerSockets first = startWithLongTimeout(events);
+                Socket link = welcome(other)) {
+            assertThat(events.next()).isEqualTo("up n2");
+
+            CompletableFuture<byte[]> bulk = first.ask("n2", MESSAGE, new byte[1 << 20]); // never read
+
+            try (Socket second = welcome(other)) {
+                second.getOutputStream().write(frame(Frame.TELL, new byte[] {7}));
+                assertThat(events.next())
+                        .as("after the welcome, and no second 'up'")
+                        .isEqualTo("told by n2");
+                for (PeerMessage message : List.of(PeerMessage.REQUEST_VOTE, PeerMessage.APPEND_ENTRIES)) {
+                    CompletableFuture<byte[]> answer = first.askUrgently("n2", message, PeerBody.of(new byte[] {7}));
+                    second.getOutputStream().write(replyTo(second, message, new byte[] {8}));
+                    assertThat(answer.get(30, TimeUnit.SECONDS)).containsExactly(8);
+                }
+                assertThat(bulk).isNotDone();
+
+                link.shutdownOutput();
+
+                assertThatThrownBy(() -> replyTo(second, MESSAGE, new byte[0])).isInstanceOf(EOFException.class);
+            }
         }
     }
 
@@ -459,6 +509,29 @@ final class PeerSocketsTest {
         return socket;
     }
 
+    /** Accepts the first node's next connection and completes the handshake. */
+    private static Socket welcome(ServerSocket server) throws IOException {
+        server.setSoTimeout(30_000);
+        Socket socket = server.accept();
+        assertThat(nextKind(socket)).isEqualTo(Frame.HELLO);
+        socket.getOutputStream().write(frame(Frame.WELCOME, FeatureGate.welcome()));
+        return socket;
+    }
+
+    /** Reads up to the next request of this type, and returns a reply to it. */
+    private static byte[] replyTo(Socket socket, PeerMessage type, byte[] body) throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        for (int probes = 0; probes < 30; probes++) {
+            ByteBuffer request = ByteBuffer.wrap(in.readNBytes(in.readInt()));
+            if (request.get(1) == type.code()) {
+                return ByteBuffer.wrap(frame(Frame.REPLY, type, body))
+                        .putLong(6, request.getLong(2))
+                        .array();
+            }
+        }
+        throw new AssertionError("only probes arrive: expected=" + type);
+    }
+
     private static byte[] frame(int kind, byte[] body) {
         return frame(kind, MESSAGE, body);
     }
@@ -490,6 +563,15 @@ final class PeerSocketsTest {
 
     private PeerSockets start(String node, int port, String other, int otherPort, Events events) throws IOException {
         PeerSockets started = make(node, "same", port, other, otherPort);
+        started.start(events);
+        return started;
+    }
+
+    /** Starts the first node, whose requests do not time out during a test. */
+    private PeerSockets startWithLongTimeout(Events events) throws IOException {
+        Map<String, InetSocketAddress> others = Map.of("n2", address(1));
+        EventLoopGroup loop = SocketTransport.INSTANCE.eventLoops(1, "n1");
+        PeerSockets started = new PeerSockets("g", "n1", "same", address(0), others, Duration.ofHours(1), null, loop);
         started.start(events);
         return started;
     }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.raft.rpc;
 
+import io.dsfm.ratis.peer.PeerBody;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.peer.PeerReceiver;
@@ -54,6 +55,8 @@ final class AppenderFixture implements AutoCloseable {
     final List<AppendEntriesRequestProto> sent = new ArrayList<>();
     final List<InstallSnapshotRequestProto> chunks = new ArrayList<>();
     final List<CompletableFuture<byte[]>> answers = new ArrayList<>();
+    /** The numbers of the requests that may overtake earlier ones. */
+    final List<Integer> urgent = new ArrayList<>();
     /** Entries that the log has and cannot read. */
     final Set<Long> unreadable = new HashSet<>();
     /** What happens while a request is built, after its number was taken. */
@@ -273,6 +276,12 @@ final class AppenderFixture implements AutoCloseable {
                 throw new AssertionError(e);
             }
             return answer;
+        }
+
+        @Override
+        public CompletableFuture<byte[]> askUrgently(String node, PeerMessage message, PeerBody body) {
+            urgent.add(answers.size());
+            return ask(node, message, body);
         }
 
         @Override

@@ -43,6 +43,7 @@ class PeerServerRpcTest {
     private final List<CompletableFuture<byte[]>> answers = new ArrayList<>();
 
     private int asked;
+    private int askedUrgently;
     private final PeerServerRpc rpc = rpc();
 
     private PeerServerRpc rpc() {
@@ -53,8 +54,12 @@ class PeerServerRpcTest {
                 args -> Stub.of(
                         RaftServer.Division.class, Map.of("getRaftConf", none -> VoterChangeTest.members(0, 3))));
         Map<String, Stub.Method> network = new HashMap<>();
-        network.put("ask", args -> answers.get(Math.min(asked++, answers.size() - 1)));
-        network.put("askUrgently", network.get("ask"));
+        Stub.Method ask = args -> answers.get(Math.min(asked++, answers.size() - 1));
+        network.put("ask", ask);
+        network.put("askUrgently", args -> {
+            askedUrgently++;
+            return ask.apply(args);
+        });
         network.put("close", args -> null);
         Map<String, Stub.Method> guard = new HashMap<>();
         guard.put("appliedIndex", args -> 3L);
@@ -99,6 +104,17 @@ class PeerServerRpcTest {
 
         assertThat(rpc.startLeaderElection(STAND).getServerReply().getSuccess()).isTrue();
         assertThat(asked).isEqualTo(2);
+    }
+
+    @Test
+    void aVoteRequestDoesNotWaitBehindBulkData() {
+        answers.add(CompletableFuture.failedFuture(new PeerException("request timed out")));
+        RequestVoteRequestProto vote =
+                RequestVoteRequestProto.newBuilder().setServerRequest(TO).build();
+
+        assertThatThrownBy(() -> rpc.requestVote(vote)).isInstanceOf(PeerException.class);
+
+        assertThat(askedUrgently).isPositive().isEqualTo(asked);
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.junit.jupiter.api.AfterEach;
@@ -194,6 +195,35 @@ final class PipelinedLogAppenderTest {
         assertThat(leader.sent)
                 .extracting(AppendEntriesRequestProto::getEntriesCount)
                 .containsExactly(0, 1);
+    }
+
+    @Test
+    void aHeartbeatOvertakesEntriesInFlightAndDoesNotAcknowledgeThem() {
+        leader.log(1);
+        leader.appender.notifyLogAppender();
+        leader.confirm(0);
+        leader.log(2);
+        leader.appender.notifyLogAppender();
+
+        leader.askForHeartbeat();
+        leader.appender.onReady();
+
+        assertThat(leader.sent)
+                .extracting(AppendEntriesRequestProto::getEntriesCount)
+                .containsExactly(1, 1, 0);
+        assertThat(leader.urgent).containsExactly(2);
+        assertThat(leader.sent.get(2).hasPreviousLog()).isFalse();
+
+        leader.answers
+                .get(2)
+                .complete(AppendEntriesReplyProto.newBuilder()
+                        .setResult(AppendResult.SUCCESS)
+                        .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
+                        .setNextIndex(1)
+                        .build()
+                        .toByteArray());
+
+        assertThat(leader.appender.getFollower().getMatchIndex()).isZero();
     }
 
     @Test
