@@ -1,8 +1,6 @@
 package io.dsfm.ratis.node.request.input;
 
 import io.dsfm.ratis.network.gateway.OutcomeSink;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -10,8 +8,9 @@ import java.util.concurrent.TimeUnit;
  * refused, and wait in their clients, where a call can still be given up.
  *
  * <p>Slow calls show in the {@link Backlog}. A slow link or disk shows as a standing queue, from which every entry has left late
- * for a while. A burst or a pause is neither. The less a sender has asked for lately, the further it may exceed the target, up to
- * twice. A heavy sender therefore leaves room for a light one.
+ * for a while. A burst or a pause is neither. Each sender may exceed the limit by its share; see {@link Demand}.
+ *
+ * <p>A refusal stops a distant sender for a round trip. If the leader runs out of work meanwhile, the target rises by that time.
  *
  * <p>Threading: any thread.
  *
@@ -24,22 +23,27 @@ final class Admission {
     /** However slow the calls are, the next one must be waiting when one ends. */
     private static final int CALLS_MIN = 2;
 
-    private static final int SHARE_MAX = 2;
-
     /** A queue this many times the limit was admitted before the cost of its calls was known. */
-    private static final int EXCESS = 2 * SHARE_MAX;
+    private static final int EXCESS = Demand.SHARE_MAX + 1;
 
-    /** How long the senders' demand is remembered. */
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RISE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
+
+    /** The time constant with which a raised target falls again. */
+    private static final double DECAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A leader that has had work for less time may only be in a slow call, after which it catches up at once. */
+    private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Backlog backlog;
     private final InputQueue queue;
     /** During a standing queue, enough entries to refill the pipeline. */
     private final int entriesMax;
 
-    private final Map<OutcomeSink, Long> demand = new HashMap<>();
-    private long totalDemand;
-    private long periodStartNanos;
+    private final Demand demand = new Demand();
+
+    private double riseNanos;
+    private long risenAtNanos;
+    private long busySinceNanos;
 
     private long sojournNanos;
     private long lateSinceNanos;
@@ -53,17 +57,42 @@ final class Admission {
 
     /** Returns how many of the sender's {@code count} requests may be new calls. */
     synchronized int room(OutcomeSink sender, int count, long nowNanos) {
-        double limit = callsMax(nowNanos);
+        demand.expire(nowNanos);
         long calls = backlog.calls() + queue.calls();
-        int entries = isStanding ? queue.entries() : 0;
-        if (!demand.isEmpty() && nowNanos - periodStartNanos >= PERIOD_NANOS) {
-            demand.clear();
-            totalDemand = 0;
+        if (calls == 0) {
+            onIdle(demand.sinceRefusalNanos(sender, nowNanos), nowNanos);
         }
+        int room = roomBeside(calls, sender, count, nowNanos);
+        if (room > 0) {
+            demand.onAdmitted(sender);
+        }
+        if (room < count) {
+            demand.onRefused(sender, nowNanos);
+        }
+        return room;
+    }
+
+    private void onIdle(long sinceRefusalNanos, long nowNanos) {
+        if (sinceRefusalNanos == 0) {
+            busySinceNanos = nowNanos;
+            return;
+        }
+        long wastedNanos = Math.min(sinceRefusalNanos, backlog.sinceResultNanos(nowNanos));
+        riseNanos = Math.min(RISE_NANOS_MAX, riseNanos(nowNanos) + wastedNanos);
+        risenAtNanos = nowNanos;
+    }
+
+    private double riseNanos(long nowNanos) {
+        return riseNanos * Math.exp(-Math.max(0, nowNanos - risenAtNanos) / DECAY_NANOS);
+    }
+
+    private int roomBeside(long calls, OutcomeSink sender, int count, long nowNanos) {
+        double limit = callsMax(nowNanos);
+        int entries = isStanding ? queue.entries() : 0;
         if (calls + count <= limit && entries < entriesMax) {
             return count;
         }
-        double share = share(sender, count, nowNanos);
+        double share = demand.share(sender, count, nowNanos);
         if (entries >= entriesMax * share) {
             return 0;
         }
@@ -71,18 +100,7 @@ final class Admission {
     }
 
     private double callsMax(long nowNanos) {
-        return Math.max(CALLS_MIN, TARGET_NANOS / backlog.nanosPerCall(nowNanos));
-    }
-
-    /** Records the demand, and returns a factor between 1 and {@link #SHARE_MAX}. */
-    private double share(OutcomeSink sender, int count, long nowNanos) {
-        if (demand.isEmpty()) {
-            periodStartNanos = nowNanos;
-        }
-        long own = demand.merge(sender, (long) count, Long::sum);
-        totalDemand += count;
-        double average = (double) totalDemand / demand.size();
-        return 1 + average / (average + own);
+        return Math.max(CALLS_MIN, (TARGET_NANOS + riseNanos(nowNanos)) / backlog.nanosPerCall(nowNanos));
     }
 
     /** An entry has left the queue, after its first input has waited this long. */
@@ -99,9 +117,12 @@ final class Admission {
         return queue.calls() > EXCESS * CALLS_MIN && queue.calls() > EXCESS * callsMax(nowNanos);
     }
 
-    /** About how long an admitted call waits for its execution. */
+    /** About how long an admitted call waits for its execution. It is 0 until the load has lasted, so that no client gives up sooner. */
     synchronized long lagNanos(long nowNanos) {
-        double calls = Math.min((double) backlog.calls() + queue.calls(), SHARE_MAX * callsMax(nowNanos));
+        if (nowNanos - busySinceNanos < LASTING_NANOS) {
+            return 0;
+        }
+        double calls = Math.min((double) backlog.calls() + queue.calls(), Demand.SHARE_MAX * callsMax(nowNanos));
         long predictedNanos = (long) ((calls + 1) * backlog.nanosPerCall(nowNanos));
         // A longer wait was a pause, or the burst that began the overload.
         long seenNanos = Math.min(sojournNanos + backlog.waitedNanos(), EXCESS * TARGET_NANOS);

@@ -119,6 +119,10 @@ final class Backlog {
         return entries.isEmpty() ? 0 : Math.max(0, unexecutedCalls + executedSequence - chosenSequence);
     }
 
+    synchronized long sinceResultNanos(long nowNanos) {
+        return Math.max(0, nowNanos - chosenNanos);
+    }
+
     /** How long the last entry has waited for its results. */
     synchronized long waitedNanos() {
         return waitedNanos;

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.request.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.replica.Versions;
@@ -35,6 +36,45 @@ final class AdmissionTest extends InputPathFixture {
         assertThat(offer(sink, BURST)).isEqualTo(15);
         assertThat(offer(sink, BURST)).isZero();
         assertThat(offer(new RecordingSink(), 1)).isOne();
+    }
+
+    @Test
+    void theSenderThatHasWaitedLongestGoesBeforeANewOne() {
+        IntStream.range(0, 3).forEach(i -> execute(10, 102));
+        offer(sink, BURST);
+        OutcomeSink waiting = new RecordingSink();
+        offer(new RecordingSink(), 1);
+        IntStream.range(0, 10).forEach(i -> offer(new RecordingSink(), 1));
+        assertThat(offer(waiting, 1)).isZero();
+
+        nanos += TimeUnit.MILLISECONDS.toNanos(500);
+
+        assertThat(offer(new RecordingSink(), 1)).isZero();
+        assertThat(offer(waiting, 1)).isOne();
+    }
+
+    @Test
+    void aLeaderThatRanOutOfWorkDuringARefusalAdmitsMore() {
+        IntStream.range(0, 3).forEach(i -> execute(10, 102));
+        assertThat(offer(sink, BURST)).isEqualTo(15);
+        path.drain();
+        finish(15, 152);
+
+        nanos += TimeUnit.MILLISECONDS.toNanos(100);
+
+        assertThat(offer(sink, BURST)).isGreaterThanOrEqualTo(30);
+    }
+
+    @Test
+    void statesItsLagOnlyOnceTheLoadHasLasted() {
+        Backlog backlog = new Backlog(1);
+        Admission admission = new Admission(backlog, new InputQueue(NodeConfig.Limits.DEFAULT, 0, () -> 0), 1);
+        admission.room(sink, 1, 0);
+
+        admission.onDequeued(Admission.TARGET_NANOS, 0);
+
+        assertThat(admission.lagNanos(TimeUnit.MILLISECONDS.toNanos(999))).isZero();
+        assertThat(admission.lagNanos(TimeUnit.SECONDS.toNanos(1))).isEqualTo(Admission.TARGET_NANOS);
     }
 
     @Test
