@@ -490,10 +490,20 @@ public final class NodeClient implements AutoCloseable {
                 case SKIP_REPLY -> complete(frame.getSkipReply().getCorrelationId(), frame);
                 case NOTED -> complete(frame.getNoted().getCorrelationId(), frame);
                 case REFUSAL -> onRefusal(frame.getRefusal());
+                case PONG -> {
+                    if (frame.getPong().getReceiving()) {
+                        onArriving(from);
+                    }
+                }
                 default -> {
                     // not a response to a request
                 }
             }
+        }
+
+        @Override
+        public void onArriving(NodeLink from) {
+            inFlight.keySet().forEach(NodeClient.this::restartTimeout);
         }
 
         @Override

@@ -256,7 +256,7 @@ final class PeerLink {
                         } else {
                             DirectWriter.addTo(connected);
                         }
-                        connected.pipeline().addLast(new ArrivingReplies(requests::onHeard), new Handler());
+                        connected.pipeline().addLast(new ArrivingReplies(requests::onArriving), new Handler());
                     }
                 })
                 .connect(target);

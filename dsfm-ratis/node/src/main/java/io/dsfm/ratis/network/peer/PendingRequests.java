@@ -30,6 +30,9 @@ final class PendingRequests {
     /** When the last reply or keep-alive from the node arrived. */
     private volatile long heardNanos = System.nanoTime();
 
+    /** When a part of a reply last arrived. */
+    private volatile long arrivingNanos = heardNanos;
+
     record Request(long id, PeerMessage message, Channel channel, long sentNanos, CompletableFuture<byte[]> answer) {
 
         /** Whether the request may be slow to transmit or process. */
@@ -54,6 +57,11 @@ final class PendingRequests {
 
     void onHeard() {
         heardNanos = System.nanoTime();
+    }
+
+    void onArriving() {
+        onHeard();
+        arrivingNanos = heardNanos;
     }
 
     /** The time since the last reply or keep-alive. */
@@ -117,6 +125,9 @@ final class PendingRequests {
                     .map(Request::channel)
                     .findFirst()
                     .orElse(null);
+        }
+        if (nowNanos - arrivingNanos <= timeoutNanos) {
+            return null; // it may be the reply to any request, or hold that up
         }
         failIf(
                 isLate.and(request -> !request.mayTakeLong()),
