@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership while this node works, but it is full or its disk is slow. A majority of the voters must be able to
- * lead and be clearly better off, so leadership never circles. For a disk that hangs, see {@link StepAside}.
+ * Transfers leadership while this node works, but it is full or its disk is slow. A majority of the voters must be
+ * clearly better off, so leadership never circles. For a disk that hangs, see {@link StepAside}.
  *
  * <p>Threading: the tick thread.
  */
@@ -48,7 +48,10 @@ public final class HandOver {
         boolean lacksRoom = isFull.test(leadership.log().self());
         boolean hasReason = lacksRoom || disk.syncMillis() >= DiskWatch.SLOW_SYNC_MILLIS;
         List<String> better = hasReason && leadership.log().isLeaderReady() ? better(lacksRoom, nowNanos) : List.of();
-        if (better.size() <= leadership.members().voters().size() / 2) {
+        List<String> voters = leadership.members().voters();
+        // A full leader refuses all calls, so a voter with room counts even if it could not lead right now.
+        long betterOff = lacksRoom ? voters.stream().filter(isFull.negate()).count() : better.size();
+        if (better.isEmpty() || betterOff <= voters.size() / 2) {
             contentNanos = nowNanos;
         } else if (nowNanos - attemptedNanos >= LASTING_NANOS
                 && (lacksRoom || nowNanos - contentNanos >= LASTING_NANOS)) {
