@@ -89,6 +89,26 @@ final class UntriedSnapshotTest {
         restartFollowersDuringAnInput();
     }
 
+    @Test
+    void theLeaderWritesItsOwnSnapshotForANodeThatCannotRestoreAFollowers() throws Exception {
+        startWithMajority("a b c", new NodeConfig.Snapshots(1_000, 1 << 20, 1, 1 << 20));
+        bugs.plant("c", "writeSnapshot", Symptom.FORGETS);
+        closeSegments();
+        group.lead("n2");
+        group.stop("n1");
+        group.lead("n3"); // closes a segment that n1 lacks
+        submitNext();
+        group.lead("n2");
+        submitNext();
+        List.of("n3", "n2").forEach(node -> await(group.node(node).snapshot())); // the leader fetches n3's
+        eventually("the log is compacted", () -> logStart("n2") > 0);
+
+        group.launch("n1", bugs.catalog());
+
+        submitNext();
+        eventually("n1 has the others' state", () -> Set.copyOf(group.digestsAt(inputs)).size() == 1);
+    }
+
     private void startWithMajority(String layout, NodeConfig.Snapshots policy) throws Exception {
         group = new TestGroup(directory, layout.split(" "))
                 .with(bugs.catalog())

@@ -251,12 +251,22 @@ public final class SnapshotProtocol implements AutoCloseable {
         updates.add(() -> {
             if (turns != null) {
                 turns.onSupplyRequested(from);
-                if (snapshots.retention.isHolding() && !snapshots.variants.areSeveral()) {
+                if (mayCopiesBeSpoiled()) {
                     turns.onCopyRefused();
                 }
             }
         });
         return supply.onRequest(request.getIndex()).thenApply(PeerCodec::encode);
+    }
+
+    /** Whether a restore has failed, and a snapshot that this node writes may fare better than a copy of a follower's. */
+    private boolean mayCopiesBeSpoiled() {
+        if (snapshots.retention.isHolding()) {
+            return !snapshots.variants.areSeveral();
+        }
+        // Several variants on one node take turns at writing anyway.
+        return snapshots.variants.own().size() == 1
+                && !snapshots.store.restores().outcomes().failures().isEmpty();
     }
 
     public Peer.ReleasedStateReport onPoll(Peer.ReleasedStatePoll poll) {
