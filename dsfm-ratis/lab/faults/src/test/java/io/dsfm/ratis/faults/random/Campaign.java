@@ -125,7 +125,7 @@ final class Campaign {
         long reportedSeconds = tally.seconds();
         while (hasNext.getAsBoolean() || !running.isEmpty()) {
             int groupsMax = Math.min(groups, COLD_GROUPS + tally.runs());
-            boolean hasRoom = running.isEmpty() || (running.size() < groupsMax && Patience.isCalm());
+            boolean hasRoom = running.isEmpty() || (running.size() < groupsMax && Patience.hasRoomForGroup());
             if (hasRoom && hasNext.getAsBoolean()) {
                 Plan plan = next.get();
                 running.add(CompletableFuture.runAsync(() -> run(plan), Threads::start));

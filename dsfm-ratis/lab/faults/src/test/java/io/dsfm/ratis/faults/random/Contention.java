@@ -1,5 +1,6 @@
 package io.dsfm.ratis.faults.random;
 
+import java.lang.management.ThreadMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -18,9 +19,16 @@ final class Contention {
     private static final double FOREIGN_LOAD_MAX = 0.4;
     private static final Duration FSYNC_MAX = Duration.ofMillis(200);
 
+    /** Longer than a time slice, so that the thread has to queue with the others. */
+    private static final long WORK_NANOS = Duration.ofMillis(6).toNanos();
+
+    /** A new sample makes up one part in this many of the average. */
+    private static final int SMOOTHING = 4;
+
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private final Path probe;
     private long loadedClasses;
+    private double slowdown = 1;
 
     /** The directory is on the nodes' disk. */
     Contention(Path directory) {
@@ -37,6 +45,18 @@ final class Contention {
     /** Whether other processes have taken much of the machine since the last call. */
     boolean isCpuShared() {
         return system.getCpuLoad() - system.getProcessCpuLoad() > FOREIGN_LOAD_MAX;
+    }
+
+    /** How many times longer a busy thread has lately taken than on an idle machine. */
+    double measureSlowdown() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long startNanos = System.nanoTime();
+        long endCpuNanos = threads.getCurrentThreadCpuTime() + WORK_NANOS;
+        while (threads.getCurrentThreadCpuTime() < endCpuNanos) {
+            Thread.onSpinWait();
+        }
+        slowdown += ((double) (System.nanoTime() - startNanos) / WORK_NANOS - slowdown) / SMOOTHING;
+        return slowdown;
     }
 
     boolean isDiskSlow() {

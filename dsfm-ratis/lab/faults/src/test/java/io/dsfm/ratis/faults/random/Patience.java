@@ -31,6 +31,12 @@ final class Patience {
     /** Other processes only slow the clock down, because they may fill the machine however little the nodes need. */
     private static final int SHARED_CPU_DIVISOR = 4;
 
+    /** A tick does not count if busy threads take this many times longer than they would alone. */
+    private static final double SLOWDOWN_MAX = 10;
+
+    /** Another group starts only well below that. */
+    private static final double SLOWDOWN_WITH_ROOM_MAX = 4;
+
     private static final AtomicLong CLOCK_MILLIS = new AtomicLong();
     private static final AtomicLong PACE_MILLIS = new AtomicLong();
     private static final AtomicLong CALM_TICKS = new AtomicLong();
@@ -39,6 +45,7 @@ final class Patience {
     private static final int QUIET_TICKS_MIN = 8;
 
     private static volatile boolean isCpuShared;
+    private static volatile double slowdown;
     private static volatile long tickStartNanos;
 
     /** The machine was too busy for a verdict. */
@@ -64,7 +71,9 @@ final class Patience {
         boolean isOnTime = isTickOnTime();
         boolean isCold = contention.isJvmCold();
         isCpuShared = contention.isCpuShared();
-        if (isOnTime && !isCold && !contention.isDiskSlow()) {
+        tickStartNanos = System.nanoTime(); // the measurements are not part of the tick
+        slowdown = contention.measureSlowdown();
+        if (isOnTime && !isCold && slowdown <= SLOWDOWN_MAX && !contention.isDiskSlow()) {
             CLOCK_MILLIS.addAndGet(isCpuShared ? TICK_MILLIS / SHARED_CPU_DIVISOR : TICK_MILLIS);
             CALM_TICKS.incrementAndGet();
         } else {
@@ -96,6 +105,10 @@ final class Patience {
     /** Whether the last few ticks have all counted. */
     static boolean isCalm() {
         return CALM_TICKS.get() >= 2;
+    }
+
+    static boolean hasRoomForGroup() {
+        return isCalm() && slowdown <= SLOWDOWN_WITH_ROOM_MAX;
     }
 
     /** Whether no thread can have starved during the last seconds. */

@@ -62,7 +62,9 @@ record Repairs(Plan plan, Hosts hosts, Coverage coverage, Consumer<Violation> re
     /** When a machine becomes slow, an instance that was a moment behind another needs seconds for the same inputs. */
     private boolean isStarvation(Event event) {
         boolean mayStarve = !event.wasQuiet() || plan.has(Trait.UNEVEN_MACHINES);
-        return mayStarve && event.message().contains("reason=STALLED");
+        boolean isCreatedLate = event.message().contains("reason=LOST")
+                && coverage.lines().stream().anyMatch(line -> line.contains("create() has not returned"));
+        return mayStarve && (event.message().contains("reason=STALLED") || isCreatedLate);
     }
 
     private boolean hasStarved(String node) {
