@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Tells whether a node has the free space to restart, and makes room for a start. After a crash, a start must copy the open log segment.
  *
- * <p>Threading: any thread that may wait for the disk.
+ * <p>Threading: one thread at a time, which may wait for the disk. Any thread may read {@link #spareBytes}.
  */
-record DiskSpace(NodeConfig config, Path directory) {
+final class DiskSpace {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
@@ -31,18 +31,38 @@ record DiskSpace(NodeConfig config, Path directory) {
     private static final long START_BYTES = 128 << 10;
 
     /** For the inputs that arrive before a shortage is noticed. A large open segment shows a heavy load, so its size counts instead. */
-    private static final long MARGIN_BYTES_MIN = 512 << 10;
+    private static final long MARGIN_BYTES_MIN = 4 << 20;
 
     /** More does not arrive in that time, however large the segments are. */
     private static final long MARGIN_BYTES_MAX = 256L << 20;
 
+    private final NodeConfig config;
+    private final Path directory;
+
+    /** The free space that ends the current shortage, or 0. It does not fall when a new term closes the segment, since that frees nothing. */
+    private long neededBytes;
+
+    private volatile long spareBytes;
+
+    DiskSpace(NodeConfig config, Path directory) {
+        this.config = config;
+        this.directory = directory;
+    }
+
     /** Whether more inputs could leave the node unable to restart. */
     boolean isShort() {
-        if (!isLow()) {
-            return false;
-        }
-        long openBytes = openSegmentBytes();
-        return hasLessThan(openBytes + Math.min(Math.max(openBytes, MARGIN_BYTES_MIN), MARGIN_BYTES_MAX));
+        long openBytes = isLow() ? openSegmentBytes() : 0;
+        long marginBytes = Math.min(Math.max(openBytes, MARGIN_BYTES_MIN), MARGIN_BYTES_MAX);
+        long wantedBytes = Math.max(neededBytes, openBytes + marginBytes);
+        boolean isShort = hasLessThan(wantedBytes);
+        neededBytes = isShort ? wantedBytes : 0;
+        spareBytes = isShort ? directory.toFile().getUsableSpace() - openBytes : 0;
+        return isShort;
+    }
+
+    /** What a snapshot may take during a shortage, as of the last {@link #isShort}. */
+    long spareBytes() {
+        return spareBytes;
     }
 
     /** Whether space may get short within one segment. */

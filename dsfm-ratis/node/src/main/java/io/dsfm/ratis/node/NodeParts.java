@@ -283,6 +283,9 @@ final class NodeParts {
             scrub.run();
             announceStop();
             calls.run();
+            if (storage.disk().lacksSpace()) {
+                snapshotParts.snapshots().compactEarly(storage.space().spareBytes());
+            }
         }
         access.methods().run();
         monitoring.calls().log();

@@ -32,6 +32,7 @@ final class StorageParts {
 
     private final DiskWatch disk;
     private final SnapshotProblems snapshotProblems = new SnapshotProblems();
+    private final DiskSpace space;
     private final ReplicationDelay replicationDelay;
     private final RatisReplica log;
     private final SnapshotStore store;
@@ -43,10 +44,9 @@ final class StorageParts {
     StorageParts(StoredState stored, PeerNetwork network, int version) {
         NodeConfig config = stored.config();
         Duration electionMin = config.timeouts().electionMin();
+        space = new DiskSpace(config, stored.directory());
         disk = new DiskWatch(
-                stored.directory(),
-                electionMin.compareTo(STALL_MIN) > 0 ? electionMin : STALL_MIN,
-                new DiskSpace(config, stored.directory())::isShort);
+                stored.directory(), electionMin.compareTo(STALL_MIN) > 0 ? electionMin : STALL_MIN, space::isShort);
         replicationDelay = ReleaseRules.level(config) == ReleaseLevel.LOCAL
                 ? ReplicationDelay.every(config.timeouts().replicationPause())
                 : ReplicationDelay.NONE;
@@ -56,6 +56,10 @@ final class StorageParts {
         archives = new ArchiveHolds(stored.raft().segments());
         compactedTerms = new CompactedTerms(stored.raft());
         transfers = new SnapshotTransfers(store, snapshotProblems);
+    }
+
+    DiskSpace space() {
+        return space;
     }
 
     DiskWatch disk() {

@@ -22,6 +22,9 @@ final class SnapshotSchedule {
     /** The number of local snapshots in the configured interval. More would make the engine flush tiny files. */
     private static final long LOCAL_PER_INTERVAL = 8;
 
+    /** The log between early snapshots, so that keep-alives alone cause none. */
+    private static final long EARLY_BYTES_MIN = 1 << 20;
+
     private final NodeConfig.Snapshots policy;
     private final Growth sincePortable = new Growth();
     private final Growth sinceLocal = new Growth();
@@ -82,6 +85,11 @@ final class SnapshotSchedule {
         boolean hasGrown = entries >= policy.everyEntries() / LOCAL_PER_INTERVAL
                 || bytes >= policy.everyBytes() / LOCAL_PER_INTERVAL;
         return hasGrown && (bytes >= lastBytes || entries >= policy.everyEntries());
+    }
+
+    /** Whether a portable snapshot may come before it is due. */
+    boolean mayBeEarly() {
+        return sincePortable.bytes.get() >= EARLY_BYTES_MIN;
     }
 
     long entriesSincePortable() {

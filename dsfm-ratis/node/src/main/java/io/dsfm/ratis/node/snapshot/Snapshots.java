@@ -188,6 +188,13 @@ public final class Snapshots {
         }
     }
 
+    /** Takes the next snapshot now if it fits, because a log that has stopped growing for lack of space would never be compacted. */
+    public void compactEarly(long spareBytes) {
+        if (schedule.mayBeEarly() && store.latestBytes() < spareBytes) {
+            onDue(execution.feed().committed().index());
+        }
+    }
+
     private long keys() {
         return execution.mostAdvanced().progress().keys().keys();
     }
