@@ -106,7 +106,9 @@ final class UntriedSnapshotTest {
         group.launch("n1", bugs.catalog());
 
         submitNext();
-        eventually("n1 has the others' state", () -> Set.copyOf(group.digestsAt(inputs)).size() == 1);
+        eventually(
+                "n1 has the others' state",
+                () -> Set.copyOf(group.digestsAt(inputs)).size() == 1);
     }
 
     private void startWithMajority(String layout, NodeConfig.Snapshots policy) throws Exception {

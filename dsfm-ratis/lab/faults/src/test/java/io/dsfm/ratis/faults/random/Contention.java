@@ -1,10 +1,10 @@
 package io.dsfm.ratis.faults.random;
 
-import java.lang.management.ThreadMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
 import java.time.Duration;
 

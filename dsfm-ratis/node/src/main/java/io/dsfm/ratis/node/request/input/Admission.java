@@ -96,7 +96,9 @@ final class Admission {
         if (entries >= entriesMax * share) {
             return 0;
         }
-        return (int) Math.max(0, Math.min(count, Math.ceil(limit * share) - calls));
+        // Not for entries: on a slow link or disk, even a bulk sender waits long between two of them.
+        double shareOfCalls = share + demand.seniority(sender, nowNanos);
+        return (int) Math.max(0, Math.min(count, Math.ceil(limit * shareOfCalls) - calls));
     }
 
     private double callsMax(long nowNanos) {

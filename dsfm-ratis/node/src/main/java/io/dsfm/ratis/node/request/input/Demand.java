@@ -41,7 +41,7 @@ final class Demand {
         }
     }
 
-    /** Records the requests, and returns a factor between 1 and {@link #SHARE_MAX}. */
+    /** Records the requests, and returns a factor between 1 and 2. */
     double share(OutcomeSink sender, int count, long nowNanos) {
         if (asked.isEmpty()) {
             periodStartNanos = nowNanos;
@@ -49,10 +49,11 @@ final class Demand {
         long own = asked.merge(sender, (long) count, Long::sum);
         totalAsked += count;
         double average = (double) totalAsked / asked.size();
-        return 1 + average / (average + own) + seniority(sender, nowNanos);
+        return 1 + average / (average + own);
     }
 
-    private double seniority(OutcomeSink sender, long nowNanos) {
+    /** Returns a further share of up to 1, which the sender with the longest wait gets. */
+    double seniority(OutcomeSink sender, long nowNanos) {
         Wait own = waits.get(sender);
         if (own == null) {
             return 0;
