@@ -301,13 +301,16 @@ public final class Instance implements Runnable {
             rewoundFromIndex = Math.max(rewoundFromIndex, old.lastIndex());
             replacement.cancel();
             samples.onRewinding();
+            long position = old.position();
             replica = Replica.empty(old.version());
             Replica built = null;
             try {
                 built = detour.run();
                 return true;
             } finally {
-                continueWith(built, index);
+                // An instance that has been rebuilt meanwhile may be behind that state, and owes the outcomes between.
+                boolean isAhead = built != null && built.position() > position && state() != State.STOPPED;
+                continueWith(isAhead ? null : built, index);
             }
         });
     }
