@@ -26,7 +26,7 @@ final class Admission {
     /** A queue this many times the limit was admitted before the cost of its calls was known. */
     private static final int EXCESS = Demand.SHARE_MAX + 1;
 
-    private static final long RISE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final double RISE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
 
     /** The time constant with which a raised target falls again. */
     private static final double DECAY_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -78,7 +78,7 @@ final class Admission {
             return;
         }
         long wastedNanos = Math.min(sinceRefusalNanos, backlog.sinceResultNanos(nowNanos));
-        riseNanos = Math.min(RISE_NANOS_MAX, riseNanos(nowNanos) + wastedNanos);
+        riseNanos = Math.min(RISE_NANOS_MAX, riseNanos(nowNanos) + (double) wastedNanos);
         risenAtNanos = nowNanos;
     }
 
