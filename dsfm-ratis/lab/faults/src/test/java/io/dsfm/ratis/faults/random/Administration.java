@@ -47,6 +47,7 @@ final class Administration implements AutoCloseable {
     private final Console console;
     private final Settlement settlement;
     private final Path jar;
+    private final AtomicInteger changeSteps = new AtomicInteger();
     private final AtomicInteger skipped = new AtomicInteger();
     private volatile List<String> changing = List.of();
 
@@ -143,11 +144,18 @@ final class Administration implements AutoCloseable {
         hosts.supervise(plan.newcomer());
         operator.add(plan.newcomer());
         coverage.onEffect(step); // even if the change gets no further
+        changeSteps.incrementAndGet();
         operator.promote(plan.newcomer());
+        changeSteps.incrementAndGet();
         operator.remove(node);
         hosts.retire(node);
         changing = List.of();
         return true;
+    }
+
+    /** Grows when a change of the members gets a step further. */
+    int changeSteps() {
+        return changeSteps.get();
     }
 
     /** The nodes that are joining or leaving. */

@@ -275,7 +275,7 @@ final class Liveness {
     boolean finishes(Step change, CompletableFuture<?> ended) {
         boolean isDone = Patience.await(
                 bound,
-                backlog.watch(),
+                watchMemberChange(),
                 () -> ended.isDone() && administration.changing().isEmpty());
         if (!isDone) {
             report.accept(new Violation(Check.PROGRESS, "the member change does not end: " + change + describe()));
@@ -283,12 +283,19 @@ final class Liveness {
         return isDone;
     }
 
+    private LongSupplier watchMemberChange() {
+        LongSupplier replayed = backlog.watch();
+        return () -> replayed.getAsLong() + administration.changeSteps();
+    }
+
     boolean endsMemberChange(Check check) {
         boolean areAllHealthy =
                 nemesis.afflicted().isEmpty() && plan.bugs().stream().noneMatch(Bug::isHarmful);
         if (areAllHealthy
                 && !Patience.await(
-                        bound, backlog.watch(), () -> administration.changing().isEmpty())) {
+                        bound,
+                        watchMemberChange(),
+                        () -> administration.changing().isEmpty())) {
             report.accept(new Violation(check, "the member change does not end" + describe()));
             return false;
         }
