@@ -110,14 +110,14 @@ final class FullDiskIT {
     void aNearlyFullNodeCompactsItsLogEarlyAndKeepsServing() throws Exception {
         Path disk = Files.createDirectories(folder.resolve("disk"));
         assumeTrue(
-                run("mount", "-t", "tmpfs", "-o", "size=24m", "tmpfs", disk.toString()) == 0,
+                run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk.toString()) == 0,
                 "no file system can be mounted here");
         try (TestGroup group = new TestGroup(disk, "plain")
                         .with(new NodeConfig.Snapshots(1_000_000, 1 << 30, 1, 1 << 20))
                         .start();
                 GroupClient client = group.client()) {
-            byte[] input = ("long " + "0".repeat(32_000)).getBytes(UTF_8); // its result is small
-            for (int sequence = 1; sequence <= 1_000; sequence++) { // more than the disk holds
+            byte[] input = ("long " + "0".repeat(4_000)).getBytes(UTF_8); // its result is small
+            for (int sequence = 1; sequence <= INPUTS; sequence++) { // more than the disk holds
                 assertThat(client.submit(input).join().sequence()).isEqualTo(sequence);
             }
         } finally {

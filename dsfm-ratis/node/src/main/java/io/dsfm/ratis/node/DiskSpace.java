@@ -31,7 +31,12 @@ final class DiskSpace {
     private static final long START_BYTES = 128 << 10;
 
     /** For the inputs that arrive before a shortage is noticed. A large open segment shows a heavy load, so its size counts instead. */
-    private static final long MARGIN_BYTES_MIN = 4 << 20;
+    private static final long MARGIN_BYTES_MIN = 512 << 10;
+
+    /** While the free space keeps falling, the margin covers this many checks, up to a limit, since another program may be the cause. */
+    private static final long FALLING_CHECKS = 3;
+
+    private static final long FALLING_BYTES_MAX = 4 << 20;
 
     /** More does not arrive in that time, however large the segments are. */
     private static final long MARGIN_BYTES_MAX = 256L << 20;
@@ -42,6 +47,8 @@ final class DiskSpace {
     /** The free space that ends the current shortage, or 0. It does not fall when a new term closes the segment, since that frees nothing. */
     private long neededBytes;
 
+    private long lastFreeBytes;
+    private long lastFallBytes;
     private volatile long spareBytes;
 
     DiskSpace(NodeConfig config, Path directory) {
@@ -52,12 +59,21 @@ final class DiskSpace {
     /** Whether more inputs could leave the node unable to restart. */
     boolean isShort() {
         long openBytes = isLow() ? openSegmentBytes() : 0;
-        long marginBytes = Math.min(Math.max(openBytes, MARGIN_BYTES_MIN), MARGIN_BYTES_MAX);
+        long freeBytes = directory.toFile().getUsableSpace();
+        long marginBytes = Math.min(Math.max(openBytes, leastMarginBytes(freeBytes)), MARGIN_BYTES_MAX);
         long wantedBytes = Math.max(neededBytes, openBytes + marginBytes);
         boolean isShort = hasLessThan(wantedBytes);
         neededBytes = isShort ? wantedBytes : 0;
-        spareBytes = isShort ? directory.toFile().getUsableSpace() - openBytes : 0;
+        spareBytes = isShort ? freeBytes - openBytes : 0;
         return isShort;
+    }
+
+    private long leastMarginBytes(long freeBytes) {
+        long fallBytes = lastFreeBytes - freeBytes;
+        long lastingBytes = Math.min(fallBytes, lastFallBytes);
+        lastFreeBytes = freeBytes;
+        lastFallBytes = fallBytes;
+        return Math.max(MARGIN_BYTES_MIN, Math.min(FALLING_CHECKS * Math.max(0, lastingBytes), FALLING_BYTES_MAX));
     }
 
     /** What a snapshot may take during a shortage, as of the last {@link #isShort}. */
