@@ -147,7 +147,7 @@ final class PeerLink {
         return out != null;
     }
 
-    /** Runs the action once the current connection has ended, or at once if there is none. */
+    /** Runs the action once the current connection has ended, or immediately if there is none. */
     void whenDown(Runnable action) {
         SendQueue up = out;
         if (up == null) {

@@ -351,7 +351,7 @@ final class PipelinedLogAppenderTest {
         leader.askForHeartbeat();
         leader.appender.onReady();
         leader.answers.get(0).completeExceptionally(new PeerException("the link was lost"));
-        // If this thread stalls for the whole backoff, the daemon retries at once. That retry must fail too.
+        // If this thread stalls for the whole backoff, the daemon retries immediately. That retry must fail too.
         leader.log(1);
         leader.whileBuilding = () -> {
             throw new IllegalStateException("cannot be sent");

@@ -31,7 +31,7 @@ final class Admission {
     /** The time constant with which a raised target falls again. */
     private static final double DECAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A leader that has had work for less time may only be in a slow call, after which it catches up at once. */
+    /** A leader that has had work for less time may only be in a slow call, after which it catches up immediately. */
     private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Backlog backlog;

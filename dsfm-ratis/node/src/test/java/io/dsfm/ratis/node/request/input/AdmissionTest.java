@@ -170,7 +170,7 @@ final class AdmissionTest extends InputPathFixture {
     }
 
     private void finish(int calls, long millis) {
-        path.mayAppend(); // the entry is committed at once
+        path.mayAppend(); // the entry is committed immediately
         nanos += TimeUnit.MILLISECONDS.toNanos(millis);
         sequence += calls;
         mostAdvanced = progress(lastIndex, sequence, Versions.ANY);
