@@ -157,6 +157,7 @@ final class PeerParts {
     void close() {
         executor.shutdownNow();
         Termination.await("peering", executor);
+        membership.close();
         snapshotPolls.close();
         guard.close();
     }

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node.group.membership;
 
-import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.core.base.log.EntryId;
@@ -10,9 +9,6 @@ import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.Membership;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.raft.RaftStatus;
-import io.dsfm.ratis.stored.directory.DataDirectory;
-import io.dsfm.ratis.support.disk.DamagedFiles;
-import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -22,12 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Follows the configuration entries in the log, and decides when to suspend coverage and to disable elections.
  *
- * <p>Threading: any thread; synchronized. Writes a small file when the members change.
+ * <p>Threading: any thread; synchronized.
  *
  * <p>Invariant: a leader computes coverage only from the voters of a committed configuration. Only a leader changes the
  * voters, and it suspends coverage first ({@link #onVotersChange}). A new leader that inherits a change finds it in its
@@ -38,13 +33,12 @@ public final class MembershipTracker {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipTracker.class);
 
     private final String self;
-    private final Path directory;
+    private final MemberListStore store;
     private final Members members;
     private final Raft log;
     private final MembershipPublisher publisher;
     private final ReleaseAgent release;
     private final JoinCoordinator join;
-    private final RateLimitedWarning warning = new RateLimitedWarning();
     /** The voters from which coverage is computed. */
     private List<String> counted;
 
@@ -59,10 +53,6 @@ public final class MembershipTracker {
     /** Nodes that this node has tried to add and that are not members. */
     private final Set<String> tried = new HashSet<>();
 
-    /** Orders the writes of the members' file. The scrubber takes only this lock, so a hung disk does not block the tick thread. */
-    private final Object fileLock = new Object();
-    /** The members in the file, with their latest index. */
-    private volatile @Nullable MemberList stored;
     /** Whether the log has listed this node as a member during this run, even if a later entry removes it. */
     private boolean isKnownAsMember;
 
@@ -81,13 +71,12 @@ public final class MembershipTracker {
         this.join = join;
         this.shouldCampaign = !join.isRejoining(); // as Ratis is started
         this.self = config.node();
-        this.directory = directory;
+        this.store = new MemberListStore(directory, members.persisted());
         this.members = members;
         this.log = log;
         this.publisher = publisher;
         this.release = release;
         this.counted = sorted(members.voters());
-        this.stored = members.persisted();
         publisher.publishAddresses(newcomer);
         publisher.publishVoters();
     }
@@ -149,7 +138,7 @@ public final class MembershipTracker {
             release.onVoters(voters, voters.indexOf(self));
         }
         if (isInForce && configuration.areFromLog()) {
-            persist(list);
+            store.store(list);
             if (join.isNew() && configuration.willHave(self)) {
                 join.onMember(committed);
             }
@@ -251,54 +240,14 @@ public final class MembershipTracker {
         return !isCounting;
     }
 
-    /**
-     * Rewrites the members' file if it is damaged or missing, and returns whether it was. Also stores a new index of the same
-     * members, which lets a start check Ratis's copy of that entry.
-     */
+    /** Rewrites the members' file if it is damaged or missing, and returns whether it was. May block. */
     public boolean repairFile() throws IOException {
-        synchronized (fileLock) {
-            MemberList current = stored;
-            MemberList found = readIfIntact();
-            if (current == null || (found != null && found.index() >= current.index())) {
-                return false;
-            }
-            if (found == null) {
-                new DamagedFiles(directory).keepCopy(directory.resolve(DataDirectory.MEMBERS_FILE));
-            }
-            try {
-                MemberListFile.write(directory, current);
-            } catch (DamagedDataException e) {
-                throw new IOException(e.getMessage(), e);
-            }
-            return found == null;
-        }
+        return store.repair();
     }
 
-    private @Nullable MemberList readIfIntact() throws IOException {
-        try {
-            return MemberListFile.read(directory);
-        } catch (DamagedDataException e) {
-            return null;
-        }
-    }
-
-    /** Every leader appends the same members again. That index is left to {@link #repairFile}, so that a failover waits for no fsync. */
-    private void persist(MemberList list) {
-        MemberList before = stored;
-        if (before != null && before.hasMembersOf(list)) {
-            stored = list.index() > before.index() ? list : before;
-            return;
-        }
-        try {
-            synchronized (fileLock) {
-                MemberListFile.write(directory, list);
-                stored = list;
-            }
-        } catch (IOException | DamagedDataException e) {
-            // Not fatal: without the file, the next start uses the configuration until it has read the log.
-            String what = "could not persist the group's members, will retry";
-            warning.log(LOG, Level.WARN, what, what + ": " + e);
-        }
+    /** Waits until the members' file is written. */
+    public void close() {
+        store.close();
     }
 
     /**
