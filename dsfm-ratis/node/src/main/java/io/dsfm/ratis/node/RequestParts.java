@@ -105,6 +105,8 @@ final class RequestParts {
         inputPath.pauseTimersWhile(() -> group.peers().roomNotices.mustTimersWait()
                 || execution.release().problem() != null);
         inputPath.inlineCheckpointsWhile(features::supportsInlineCheckpoints);
+        inputPath.allowForSyncs(() ->
+                Math.max(storage.disk().syncMillis(), group.peers().followers.slowestSyncMillis()));
         inputPath.recordDowntime(
                 features::supportsDowntime,
                 () -> group.leadership().acceptsRequests()

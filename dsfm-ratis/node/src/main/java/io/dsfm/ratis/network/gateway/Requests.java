@@ -67,6 +67,11 @@ public final class Requests {
         return size;
     }
 
+    /** The average size of a request, which is at least 1. */
+    public double averageBytes() {
+        return Math.max(1, (double) (bytes.writerIndex() + runBytes) / Math.max(1, size));
+    }
+
     /** Whether any request {@linkplain SubmitReader#hasKey has an idempotency key}. */
     public boolean hasKeys() {
         return hasKeys;

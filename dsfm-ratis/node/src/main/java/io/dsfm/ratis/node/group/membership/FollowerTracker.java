@@ -36,6 +36,7 @@ public final class FollowerTracker {
     private final Map<String, Report> reports = new HashMap<>();
     private final Map<String, DiskReport> disks = new HashMap<>();
     private final Map<String, Long> syncMillis = new HashMap<>();
+    private volatile long slowestSyncMillis;
     private final Set<String> disconnected = new HashSet<>();
     private final Set<String> neverConnected = new HashSet<>();
     /** The order in which followers first reported. The longest-connected follower has the warmest JVM. */
@@ -100,6 +101,7 @@ public final class FollowerTracker {
         reports.remove(node);
         disks.remove(node);
         syncMillis.remove(node);
+        updateSlowestSync();
         arrivals.remove(node);
         disconnected.add(node);
     }
@@ -121,7 +123,19 @@ public final class FollowerTracker {
 
     /** Records the usual time of a node's fsyncs, or 0 if it does not report that. */
     public synchronized void onSyncTime(String node, long millis) {
-        syncMillis.put(node, millis);
+        Long before = syncMillis.put(node, millis);
+        if (before == null || before != millis) {
+            updateSlowestSync();
+        }
+    }
+
+    private void updateSlowestSync() {
+        slowestSyncMillis = syncMillis.values().stream().max(Long::compare).orElse(0L);
+    }
+
+    /** The longest time per fsync that a connected member has reported. Takes no lock. */
+    public long slowestSyncMillis() {
+        return slowestSyncMillis;
     }
 
     /** Returns 0 if it is unknown. */

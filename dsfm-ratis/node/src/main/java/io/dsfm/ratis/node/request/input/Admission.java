@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * refused, and wait in their clients, where a call can still be given up.
  *
  * <p>Slow calls show in the {@link Backlog}. A slow link or disk shows as a standing queue, from which every entry has left late
- * for a while. A burst or a pause is neither. Each sender may exceed the limit by its share; see {@link Demand}.
+ * for a while. A burst or a pause is neither. While a link is slow, the {@link ByteWindow} also limits the bytes. Each sender may exceed the limit by its share; see {@link Demand}.
  *
  * <p>A refusal stops a distant sender for a round trip. If the leader runs out of work meanwhile, the target rises by that time.
  *
@@ -36,6 +36,7 @@ final class Admission {
 
     private final Backlog backlog;
     private final InputQueue queue;
+    private final Pipeline pipeline;
     /** During a standing queue, enough entries to refill the pipeline. */
     private final int entriesMax;
 
@@ -49,20 +50,24 @@ final class Admission {
     private long lateSinceNanos;
     private boolean isStanding;
 
-    Admission(Backlog backlog, InputQueue queue, int entriesMax) {
+    /** The largest call since the link became slow. The limit on bytes leaves room for another beside it. */
+    private double callBytesMax;
+
+    Admission(Backlog backlog, InputQueue queue, Pipeline pipeline, int entriesMax) {
         this.backlog = backlog;
         this.queue = queue;
+        this.pipeline = pipeline;
         this.entriesMax = entriesMax;
     }
 
-    /** Returns how many of the sender's {@code count} requests may be new calls. */
-    synchronized int room(OutcomeSink sender, int count, long nowNanos) {
+    /** Returns how many of the sender's {@code count} requests, of {@code callBytes} on average, may be new calls. */
+    synchronized int room(OutcomeSink sender, int count, double callBytes, long nowNanos) {
         demand.expire(nowNanos);
         long calls = backlog.calls() + queue.calls();
         if (calls == 0) {
             onIdle(demand.sinceRefusalNanos(sender, nowNanos), nowNanos);
         }
-        int room = roomBeside(calls, sender, count, nowNanos);
+        int room = roomBeside(calls, sender, count, callBytes, nowNanos);
         if (room > 0) {
             demand.onAdmitted(sender);
         }
@@ -83,13 +88,15 @@ final class Admission {
     }
 
     private double riseNanos(long nowNanos) {
-        return riseNanos * Math.exp(-Math.max(0, nowNanos - risenAtNanos) / DECAY_NANOS);
+        return riseNanos == 0 ? 0 : riseNanos * Math.exp(-Math.max(0, nowNanos - risenAtNanos) / DECAY_NANOS);
     }
 
-    private int roomBeside(long calls, OutcomeSink sender, int count, long nowNanos) {
+    private int roomBeside(long calls, OutcomeSink sender, int count, double callBytes, long nowNanos) {
         double limit = callsMax(nowNanos);
+        double bytesLimit = bytesMax(callBytes, nowNanos);
+        long bytes = Double.isInfinite(bytesLimit) ? 0 : pipeline.inFlightBytes() + queue.payloadBytes();
         int entries = isStanding ? queue.entries() : 0;
-        if (calls + count <= limit && entries < entriesMax) {
+        if (calls + count <= limit && entries < entriesMax && bytes + count * callBytes <= bytesLimit) {
             return count;
         }
         double share = demand.share(sender, count, nowNanos);
@@ -98,7 +105,15 @@ final class Admission {
         }
         // Not for entries: on a slow link or disk, even a bulk sender waits long between two of them.
         double shareOfCalls = share + demand.seniority(sender, nowNanos);
-        return (int) Math.max(0, Math.min(count, Math.ceil(limit * shareOfCalls) - calls));
+        double roomForCalls = Math.ceil(limit * shareOfCalls) - calls;
+        double roomForBytes = (bytesLimit * shareOfCalls - bytes) / callBytes;
+        return (int) Math.max(0, Math.min(count, Math.min(roomForCalls, roomForBytes)));
+    }
+
+    private double bytesMax(double callBytes, long nowNanos) {
+        double windowBytes = pipeline.slowLinkBytes(nowNanos);
+        callBytesMax = Double.isInfinite(windowBytes) ? 0 : Math.max(callBytesMax, callBytes);
+        return Math.max(windowBytes, callBytesMax);
     }
 
     private double callsMax(long nowNanos) {
@@ -116,7 +131,9 @@ final class Admission {
 
     /** Whether the whole queue should be refused, because it would wait far longer than the target. */
     synchronized boolean isExcessive(long nowNanos) {
-        return queue.calls() > EXCESS * CALLS_MIN && queue.calls() > EXCESS * callsMax(nowNanos);
+        return queue.calls() > EXCESS * CALLS_MIN
+                && (queue.calls() > EXCESS * callsMax(nowNanos)
+                        || queue.payloadBytes() > EXCESS * bytesMax(0, nowNanos));
     }
 
     /** About how long an admitted call waits for its execution. It is 0 until the load has lasted, so that no client gives up sooner. */

@@ -35,6 +35,9 @@ final class Demand {
             asked.clear();
             totalAsked = 0;
         }
+        if (waits.isEmpty()) {
+            return;
+        }
         Iterator<Wait> longest = waits.values().iterator();
         while (longest.hasNext() && nowNanos - longest.next().lastRefusedNanos() >= PERIOD_NANOS) {
             longest.remove();

@@ -27,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -94,6 +95,8 @@ public final class InputPath {
     private final DowntimeTracker downtime;
     private volatile BooleanSupplier admitsInputs = () -> true;
     private volatile BooleanSupplier supportsDowntime = () -> false;
+    private volatile LongSupplier slowestSyncMillis = () -> 0;
+
     /** When the last append began. */
     private volatile long appendedNanos;
 
@@ -111,7 +114,7 @@ public final class InputPath {
             Supplier<Refusal> refusals,
             MetricRegistry registry,
             Fatal fatal) {
-        this.pipeline = new Pipeline(limits.entriesInFlight());
+        this.pipeline = new Pipeline(limits.entriesInFlight(), new ByteWindow(this::slowestSyncNanos));
         this.nanoClock = nanoClock;
         this.leaderInputs = leaderInputs;
         this.log = log;
@@ -128,7 +131,7 @@ public final class InputPath {
         this.checkpoints = new CheckpointWriter(execution);
         this.waiting = new InputQueue(limits, HeapShare.bytes(), nanoClock);
         this.backlog = new Backlog(limits.entriesInFlight());
-        this.admission = new Admission(backlog, waiting, limits.entriesInFlight());
+        this.admission = new Admission(backlog, waiting, pipeline, limits.entriesInFlight());
         this.duty = new DutyThread(
                 "input-path",
                 this::doWork,
@@ -153,7 +156,7 @@ public final class InputPath {
      * @return the number of queued requests
      */
     public int offer(Requests requests, int count, Owner sender, String identity, OutcomeSink sink) {
-        int callsMax = admission.room(sink, count, nanoClock.getAsLong());
+        int callsMax = admission.room(sink, count, requests.averageBytes(), nanoClock.getAsLong());
         int taken = waiting.offer(requests, count, callsMax, sender, identity, sink);
         if (taken < count) {
             refusedOffers.inc();
@@ -205,6 +208,15 @@ public final class InputPath {
         String owner = Delegation.isVoucher(voucher) ? Delegation.caller(voucher) : request.keyOwner();
         // A forwarded key must not belong to the forwarding node, since its retry may come through another.
         return RequestKey.of(owner.isEmpty() && !request.hasVoucher() ? caller.keyOwner() : owner, text);
+    }
+
+    /** Tells a slow disk from a slow link, by the time per fsync of the slowest member. Call it before {@link #start}. */
+    public void allowForSyncs(LongSupplier slowestMillis) {
+        slowestSyncMillis = slowestMillis;
+    }
+
+    private long slowestSyncNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(slowestSyncMillis.getAsLong());
     }
 
     /** No timer fires while the condition holds. Call it before {@link #start}. */
@@ -487,7 +499,7 @@ public final class InputPath {
         long index = execution.lastIndex();
         boolean isLogged = index > before;
         if (isLogged) {
-            pipeline.add(new EntryId(log.term(), index), inputs > 0, startNanos);
+            pipeline.add(new EntryId(log.term(), index), entry.length, inputs > 0, startNanos);
             if (senders != null) {
                 backlog.add(index, calls, startNanos);
             }

@@ -25,24 +25,28 @@ final class Pipeline {
     /** Nothing waits for an entry that is older than this. At that spacing, the cost of entries is negligible. */
     static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private record Entry(EntryId id, long appendedNanos) {}
+    private record Entry(EntryId id, int bytes, long appendedNanos) {}
 
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private final Congestion congestion = new Congestion();
     private final int limit;
+    private final ByteWindow window;
 
+    private long inFlightBytes;
     /** The last entry that has more than a checkpoint. */
     private long lastWorkIndex;
 
     private long lastAppendedNanos;
 
-    Pipeline(int limit) {
+    Pipeline(int limit, ByteWindow window) {
         this.limit = limit;
+        this.window = window;
     }
 
     /** Adds an appended entry. Within a term, entries must be added in index order. */
-    synchronized void add(EntryId entry, boolean hasWork, long appendedNanos) {
-        entries.add(new Entry(entry, appendedNanos));
+    synchronized void add(EntryId entry, int bytes, boolean hasWork, long appendedNanos) {
+        entries.add(new Entry(entry, bytes, appendedNanos));
+        inFlightBytes += bytes;
         lastWorkIndex = hasWork ? entry.index() : lastWorkIndex;
         lastAppendedNanos = appendedNanos;
     }
@@ -50,14 +54,18 @@ final class Pipeline {
     /** Drops the entries of other terms. They may have been truncated, and would then never be released. */
     synchronized void onTerm(long term) {
         while (!entries.isEmpty() && entries.element().id().term() != term) {
-            entries.remove();
+            inFlightBytes -= entries.remove().bytes();
         }
     }
 
     /** Drops the entries up to {@code throughIndex}, inclusive. */
     synchronized void onReleased(long throughIndex, long nowNanos) {
         while (!entries.isEmpty() && entries.element().id().index() <= throughIndex) {
-            congestion.onLatency(nowNanos - entries.remove().appendedNanos(), nowNanos);
+            Entry entry = entries.remove();
+            long latencyNanos = nowNanos - entry.appendedNanos();
+            congestion.onLatency(latencyNanos, nowNanos);
+            window.onReleased(entry.bytes(), inFlightBytes, latencyNanos, nowNanos);
+            inFlightBytes -= entry.bytes();
         }
     }
 
@@ -67,7 +75,16 @@ final class Pipeline {
     }
 
     synchronized boolean isFull() {
-        return entries.size() >= limit;
+        return entries.size() >= limit || inFlightBytes >= window.bytes();
+    }
+
+    synchronized long inFlightBytes() {
+        return inFlightBytes;
+    }
+
+    /** The size of the {@link ByteWindow} while the link is slow, and otherwise infinity. */
+    synchronized double slowLinkBytes(long nowNanos) {
+        return window.isLinkSlow(nowNanos) ? (double) window.bytes() : Double.POSITIVE_INFINITY;
     }
 
     /** Whether an entry of this size should wait although the pipeline may have room. */

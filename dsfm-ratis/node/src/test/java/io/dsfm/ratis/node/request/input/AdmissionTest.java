@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.request.input;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.replica.Versions;
@@ -68,8 +69,12 @@ final class AdmissionTest extends InputPathFixture {
     @Test
     void statesItsLagOnlyOnceTheLoadHasLasted() {
         Backlog backlog = new Backlog(1);
-        Admission admission = new Admission(backlog, new InputQueue(NodeConfig.Limits.DEFAULT, 0, () -> 0), 1);
-        admission.room(sink, 1, 0);
+        Admission admission = new Admission(
+                backlog,
+                new InputQueue(NodeConfig.Limits.DEFAULT, 0, () -> 0),
+                new Pipeline(1, new ByteWindow(() -> 0)),
+                1);
+        admission.room(sink, 1, 1, 0);
 
         admission.onDequeued(Admission.TARGET_NANOS, 0);
 
@@ -155,6 +160,24 @@ final class AdmissionTest extends InputPathFixture {
 
         assertThat(withoutCheckpoint()).contains(keepAlive).noneMatch(Input.Submit.class::isInstance);
         assertThat(path.waiting()).isZero();
+    }
+
+    @Test
+    void aSlowLinkLimitsTheBytesOfABulkSenderAndLeavesRoomForASmallOne() {
+        Pipeline pipeline = new Pipeline(4, new ByteWindow(() -> 0));
+        Admission admission =
+                new Admission(new Backlog(4), new InputQueue(NodeConfig.Limits.DEFAULT, 0, () -> 0), pipeline, 4);
+        long nowNanos = TimeUnit.SECONDS.toNanos(4);
+        assertThat(admission.room(sink, BURST, 4_096, 0)).isEqualTo(BURST);
+        pipeline.add(new EntryId(1, 1), 1 << 20, true, 0);
+        pipeline.onReleased(1, nowNanos);
+
+        int admitted = admission.room(sink, BURST, 4_096, nowNanos);
+        pipeline.add(new EntryId(1, 2), admitted * 4_096, true, nowNanos);
+
+        assertThat(admitted).isEqualTo(96);
+        assertThat(admission.room(sink, BURST, 4_096, nowNanos)).isZero();
+        assertThat(admission.room(new RecordingSink(), 1, 100, nowNanos)).isOne();
     }
 
     private int offer(OutcomeSink sender, int count) {

@@ -1,16 +1,19 @@
 package io.dsfm.ratis.node.request.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.dsfm.ratis.core.base.log.EntryId;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PipelineTest {
 
     private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final Pipeline pipeline = new Pipeline(3);
+    private long syncNanos;
+    private final Pipeline pipeline = new Pipeline(3, new ByteWindow(() -> syncNanos));
     private long index;
     private long nanos = -5 * MILLISECOND;
 
@@ -111,6 +114,40 @@ class PipelineTest {
         assertThat(holdsBackOneInput()).isFalse();
     }
 
+    @Test
+    void aSlowLinkGetsTheBytesOfOnePeriod() {
+        IntStream.range(0, 20).forEach(i -> replicateMegabyte(1_000));
+
+        assertThat(pipeline.slowLinkBytes(nanos)).isCloseTo(500_000, withinPercentage(1));
+        pipeline.add(new EntryId(1, ++index), 600_000, true, nanos);
+        assertThat(pipeline.isFull()).isTrue();
+        assertThat(pipeline.slowLinkBytes(nanos + ByteWindow.SLOW_NANOS)).isInfinite();
+    }
+
+    @Test
+    void aFastLinkOpensTheWindowWithEachEntry() {
+        IntStream.range(0, 4).forEach(i -> replicateMegabyte(5));
+        pipeline.add(new EntryId(1, ++index), 2_000_000, true, nanos);
+
+        assertThat(pipeline.isFull()).isFalse();
+        assertThat(pipeline.slowLinkBytes(nanos)).isInfinite();
+    }
+
+    @Test
+    void aSlowDiskOrAPauseIsNoSlowLink() {
+        replicate(1, 5_000 * MILLISECOND);
+        syncNanos = 1_000 * MILLISECOND;
+        IntStream.range(0, 20).forEach(i -> replicateMegabyte(2_000));
+
+        assertThat(pipeline.slowLinkBytes(nanos)).isInfinite();
+    }
+
+    private void replicateMegabyte(long millis) {
+        pipeline.add(new EntryId(1, ++index), 1_000_000, true, nanos);
+        nanos += millis * MILLISECOND;
+        pipeline.onReleased(index, nanos);
+    }
+
     private void congest() {
         replicate(1, MILLISECOND);
         replicate(20, 3 * MILLISECOND);
@@ -125,7 +162,7 @@ class PipelineTest {
     }
 
     private void append() {
-        pipeline.add(new EntryId(1, ++index), true, nanos);
+        pipeline.add(new EntryId(1, ++index), 100, true, nanos);
     }
 
     private boolean holdsBackOneInput() {

@@ -1,0 +1,57 @@
+package io.dsfm.ratis.node.request.input;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The bytes that the group replicates in about half a second. More would only queue on a slow link, in front of every later call.
+ * Like TCP's window, it doubles with each round trip until the link is the limit.
+ *
+ * <p>Threading: one thread at a time.
+ */
+final class ByteWindow {
+    static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** How long a link counts as slow after it has last delayed a full window. */
+    static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** An entry can wait for two fsyncs on each of two nodes. That time is no queue, so it lengthens the period. */
+    private static final int FSYNCS_PER_ENTRY = 4;
+
+    /** The rate that is assumed until a higher one is measured. */
+    private static final double BYTES_PER_NANO_MIN = (512 << 10) / 1e9;
+
+    private final LongSupplier syncNanos;
+
+    private double periodNanos = PERIOD_NANOS;
+    private double releasedBytes;
+    private long releasedNanos;
+    private long delayedNanos;
+    private boolean wasDelayed;
+
+    /** {@code syncNanos} is the time per fsync of the slowest member. */
+    ByteWindow(LongSupplier syncNanos) {
+        this.syncNanos = syncNanos;
+    }
+
+    /** Records the release of an entry, which was one of {@code inFlightBytes}. */
+    void onReleased(int entryBytes, long inFlightBytes, long latencyNanos, long nowNanos) {
+        periodNanos = PERIOD_NANOS + FSYNCS_PER_ENTRY * (double) syncNanos.getAsLong();
+        if (latencyNanos > periodNanos && inFlightBytes >= bytes()) {
+            wasDelayed = true;
+            delayedNanos = nowNanos;
+        }
+        // At a steady rate, this converges to the bytes of one period, however the releases are spaced.
+        releasedBytes =
+                (releasedBytes + entryBytes) * periodNanos / (periodNanos + Math.max(0, nowNanos - releasedNanos));
+        releasedNanos = nowNanos;
+    }
+
+    long bytes() {
+        return (long) Math.max(releasedBytes, BYTES_PER_NANO_MIN * periodNanos);
+    }
+
+    boolean isLinkSlow(long nowNanos) {
+        return wasDelayed && nowNanos - delayedNanos < SLOW_NANOS;
+    }
+}
