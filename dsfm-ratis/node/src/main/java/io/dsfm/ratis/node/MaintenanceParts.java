@@ -1,15 +1,13 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.monitoring.Housekeeping;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Eraser;
 import io.dsfm.ratis.node.snapshot.LogRepair;
-import io.dsfm.ratis.node.snapshot.NeededRebuild;
-import io.dsfm.ratis.node.snapshot.NodeRebuild;
 import io.dsfm.ratis.node.snapshot.OldestData;
 import io.dsfm.ratis.node.snapshot.PeerSnapshots;
+import io.dsfm.ratis.node.snapshot.RecoveryAgent;
 import io.dsfm.ratis.node.snapshot.ResultReplay;
 import io.dsfm.ratis.node.snapshot.Retention;
 import io.dsfm.ratis.node.snapshot.SnapshotChecks;
@@ -21,18 +19,16 @@ import io.dsfm.ratis.support.thread.Fatal;
 import java.util.Optional;
 
 /**
- * The background work on stored data: housekeeping, snapshot checks, the refill of missing results, and the erasure of old data.
+ * The background work on stored data: recovery, snapshot checks, the refill of missing results, and the erasure of old data.
  *
  * <p>Threading: one thread starts and stops the components; {@link #run} on the tick thread.
  */
 final class MaintenanceParts {
 
     private final StorageParts storage;
-    private final Housekeeping housekeeping;
     private final OldestData oldest;
     private final Eraser eraser;
-    private final NodeRebuild rebuild;
-    private final NeededRebuild neededRebuild;
+    private final RecoveryAgent recovery;
     private final ResultReplay resultReplay;
     private final LogRepair logRepair;
     private final Retention retention;
@@ -50,19 +46,15 @@ final class MaintenanceParts {
         this.storage = storage;
         SnapshotStore store = storage.store();
         Snapshots snapshots = snapshotParts.snapshots();
-        PeerSnapshots peers = new PeerSnapshots(network, storage.log(), group.members(), execution.feed(), store);
-        rebuild = new NodeRebuild(
-                execution,
-                store,
+        recovery = new RecoveryAgent(
+                group.leadership(),
+                network,
                 snapshots,
                 snapshotParts.loader(),
-                peers,
-                group.leadership().rules().arbiter().stall());
-        neededRebuild = new NeededRebuild(group.leadership(), network, store, snapshots, rebuild);
+                group.peers().snapshotPolls::executedIndex,
+                fatal);
         logRepair = new LogRepair(storage.log(), group.leadership(), store, snapshots, storage.compactedTerms(), fatal);
         snapshots.borrowFrom(new PeerSnapshots(network, storage.log(), group.members(), execution.feed(), store));
-        housekeeping = new Housekeeping(
-                execution, rebuild, snapshots, group.leadership(), group.peers().snapshotPolls::executedIndex);
         resultReplay = new ResultReplay(execution, store, snapshots);
         retention = snapshots.retention();
         checks = new SnapshotChecks(config, execution, snapshots, storage.snapshotProblems());
@@ -79,23 +71,22 @@ final class MaintenanceParts {
         oldest.register(metrics, storage.disk(), storage.archives()::oldestNanos);
     }
 
-    /** Starts the retention and, if erasure is configured, the eraser. */
+    /** Starts restoring the state, the retention and, if erasure is configured, the eraser. */
     void start(NodeConfig config) {
+        recovery.start();
         retention.start();
         Optional.ofNullable(config.snapshots().erasure()).ifPresent(eraser::start);
     }
 
     void run() {
-        housekeeping.run();
-        neededRebuild.tick();
+        recovery.tick();
         resultReplay.tick();
         logRepair.tick();
         checks.tick();
     }
 
     void stop() throws InterruptedException {
-        rebuild.stop();
-        neededRebuild.stop();
+        recovery.stop();
         resultReplay.stop();
         checks.stop();
         eraser.stop();

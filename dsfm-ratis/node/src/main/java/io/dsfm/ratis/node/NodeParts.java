@@ -222,7 +222,6 @@ final class NodeParts {
         registerMetrics();
         access.tokens().start(config, access.callers(), metrics);
         Gateway gateway = openPorts();
-        snapshotParts.loader().start();
         if (new DiskSpace(config, stored.directory()).isLow()) { // the operator may have lowered snapshots.kept
             var unused = snapshotParts
                     .loader()

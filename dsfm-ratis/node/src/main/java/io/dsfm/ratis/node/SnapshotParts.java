@@ -41,8 +41,8 @@ record SnapshotParts(SnapshotLoader loader, Snapshots snapshots, DataVersion dat
         Runnable replaceDamaged = () -> {
             var unused = snapshots.take(); // it reports its own failure
         };
-        SnapshotLoader loader = new SnapshotLoader(
-                execution, storage.store(), snapshots.retention(), local, onDeferred, replaceDamaged, fatal);
+        SnapshotLoader loader =
+                new SnapshotLoader(execution, storage.store(), local, onDeferred, replaceDamaged, fatal);
         return new SnapshotParts(loader, snapshots, dataVersion);
     }
 }

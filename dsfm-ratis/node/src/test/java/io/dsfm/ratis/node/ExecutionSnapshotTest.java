@@ -153,7 +153,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
 
         TestExecution.quarantine(execution, instance);
         eventually("it has stopped", () -> instance.state() == State.STOPPED);
-        instance.rebuild(instance.life().unsoundThrough());
+        instance.rebuild(instance.life().status().required());
         eventually("it is trusted again", instance::isTrusted);
         seals.remove().run();
 
@@ -328,7 +328,6 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         return new SnapshotLoader(
                 execution,
                 store,
-                running.retention(),
                 new LocalSnapshots(execution, store, anyVersion -> 0, LocalSnapshots.Conditions.DEFAULT),
                 () -> {},
                 () -> {},

@@ -7,7 +7,7 @@ import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.core.fault.dispute.Stance;
-import io.dsfm.ratis.core.fault.recovery.InstanceLife;
+import io.dsfm.ratis.core.fault.recovery.RequiredState;
 import io.dsfm.ratis.core.race.Arbiter;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.core.release.AppendRule;
@@ -188,7 +188,7 @@ final class SimCheckpoints implements CheckpointRule.Instances, AppendRule.View 
     void onTruncated(long toIndex) {
         dissents.forEach((ordinal, result) -> {
             if (result.entry().index() > toIndex) {
-                node.host.instances[ordinal].life.stop(InstanceLife.SOUND);
+                node.host.instances[ordinal].life.stop(RequiredState.ANY);
             }
         });
         dissents.values().removeIf(result -> result.entry().index() > toIndex);

@@ -11,7 +11,7 @@ import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.election.VoteRule;
 import io.dsfm.ratis.core.fault.dispute.StateCount;
 import io.dsfm.ratis.core.fault.dispute.StateVote;
-import io.dsfm.ratis.core.fault.recovery.InstanceLife;
+import io.dsfm.ratis.core.fault.recovery.RequiredState;
 import io.dsfm.ratis.core.race.Arbiter;
 import io.dsfm.ratis.core.race.ArbiterEffects;
 import io.dsfm.ratis.core.race.Divergence;
@@ -51,7 +51,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
     final SimQueries queries;
     final SimCheckpoints checkpoints;
     final SimCalls calls;
-    final SimRebuilds rebuilds;
+    final SimRecovery recovery;
     private boolean isTied;
     /** A snapshot that was installed and is not loaded yet. */
     private @Nullable SimSnapshot loading;
@@ -76,7 +76,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         for (int i = 0; i < instances.length; i++) {
             instances[i] = new SimInstance(i, node, this);
         }
-        rebuilds = new SimRebuilds(node, this);
+        recovery = new SimRecovery(node, this);
         queries = new SimQueries(node, this);
         lastIndexAtStart = disk.log.last().index();
         isRestoring = scenario.isRestoreSlow && disk.snapshot.last().index() > 0;
@@ -165,7 +165,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         gate.restart(snapshot.executed(), snapshot.sequence(), snapshot.position(), instances[0].replica.chainDigest());
         checkpoints.restart(snapshot);
         calls.restart(snapshot);
-        rebuilds.restart();
+        recovery.onRestored();
         written = scenario.hasStuckCalls() ? null : written;
         checker.onRestart(node.id, snapshot.position());
     }
@@ -303,7 +303,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
             checkpoints.onDissent(instance.ordinal, found.result());
         }
         arbiter.onUntrusted(instance.ordinal, QuarantineReason.DISAGREED);
-        instance.life.onContradicted(isVoid ? InstanceLife.SOUND : index);
+        instance.life.onContradicted(isVoid ? RequiredState.ANY : RequiredState.including(index));
     }
 
     private void readmit(SimInstance instance, SimInstance.Rebuilt rebuilt) {
@@ -342,7 +342,6 @@ final class SimHost implements ArbiterEffects, EachRelease {
     void tick() {
         checkpoints.turn(() -> arbiter.tick(node.clock, STALL_TICKS));
         isTied &= arbiter.isDisputed();
-        rebuilds.tick();
         gate.onLease(node.hasLease());
     }
 

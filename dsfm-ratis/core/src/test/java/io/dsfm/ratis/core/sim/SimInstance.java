@@ -13,6 +13,8 @@ import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
+import io.dsfm.ratis.core.fault.recovery.InstanceView;
+import io.dsfm.ratis.core.fault.recovery.RequiredState;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -94,7 +96,7 @@ final class SimInstance implements OutcomeListener {
             return false;
         }
         life.onRebuildTried();
-        restore(host.rebuilds.newestState());
+        restore(host.recovery.newestState());
         life.onRebuilding();
         return true;
     }
@@ -113,20 +115,26 @@ final class SimInstance implements OutcomeListener {
     private void catchUp() {
         List<InputBatch> committed = host.inputsBetween(replica.lastIndex(), host.committedIndex());
         if (replica.lastIndex() < host.snapshot().last().index()) {
-            fail(QuarantineReason.OVERTAKEN, 0);
+            fail(QuarantineReason.OVERTAKEN, RequiredState.including(0));
         } else if (committed.isEmpty() || host.isNeeded(this) || host.isBlocked()) {
             long truncation = host.restartReader(this);
-            life.offer();
-            out.add(new Rebuilt(truncation, replica.position(), replica.chainDigest()));
+            if (life.tryOffer()) {
+                out.add(new Rebuilt(truncation, replica.position(), replica.chainDigest()));
+            }
         } else {
             begin(committed.get(0));
         }
     }
 
-    private void fail(QuarantineReason reason, long unsoundThrough) {
-        if (life.stop(unsoundThrough)) {
+    private void fail(QuarantineReason reason, RequiredState required) {
+        if (life.stop(required)) {
             out.add(reason);
         }
+    }
+
+    InstanceView view() {
+        return new InstanceView(
+                ordinal, life.status(), replica.sequence(), faultSequence() > 0, faultSequence(), false);
     }
 
     boolean isStopped() {
@@ -152,7 +160,7 @@ final class SimInstance implements OutcomeListener {
     private boolean tryResume() {
         if (life.isCallGivenUp() || limits.tryGiveUp()) {
             limits.clear();
-            fail(QuarantineReason.ABANDONED, InstanceLife.SOUND);
+            fail(QuarantineReason.ABANDONED, RequiredState.ANY);
             return true;
         }
         InputBatch resumed = limits.tryResume();
@@ -207,11 +215,11 @@ final class SimInstance implements OutcomeListener {
             if (mismatch != null && life.state() != State.QUARANTINED) {
                 CheckpointAt result = new CheckpointAt(entry, mismatch.sequence(), mismatch.leaderChainDigest());
                 out.add(new Contradicted(result, life.isCatchingUp()));
-                life.stop(InstanceLife.DISSENTING);
+                life.stop(RequiredState.UNDECIDED);
             }
         } catch (ExecutionException e) {
             threwAt = replica.sequence();
-            fail(QuarantineReason.THREW, batch.index());
+            fail(QuarantineReason.THREW, RequiredState.including(batch.index()));
             return;
         }
         if (limits.stuck() == null) {
@@ -269,10 +277,10 @@ final class SimInstance implements OutcomeListener {
             replica.revertTo(revert.toIndex);
         } else if (host.snapshot().last().index() > revert.toIndex) {
             // Others were faster, and the log before their snapshot is gone: this one restarts from that snapshot.
-            fail(QuarantineReason.OVERTAKEN, 0);
+            fail(QuarantineReason.OVERTAKEN, RequiredState.including(0));
             return;
         } else {
-            host.rebuilds.newestState().restore(replica);
+            host.recovery.newestState().restore(replica);
             host.replay(replica, revert.toIndex);
         }
         out.add(new Reverted(revert.truncation));
@@ -288,6 +296,7 @@ final class SimInstance implements OutcomeListener {
         restore(from);
         out.clear();
         isRebuildWrong = false;
+        life.onStateRead();
         life.onRestored();
     }
 
@@ -317,7 +326,8 @@ final class SimInstance implements OutcomeListener {
 
     @Override
     public String toString() {
-        return life.state() + " sequence=" + replica.sequence() + " unsoundThrough=" + life.unsoundThrough();
+        return life.state() + " sequence=" + replica.sequence() + " required="
+                + life.status().required();
     }
 
     boolean isToRevert() {

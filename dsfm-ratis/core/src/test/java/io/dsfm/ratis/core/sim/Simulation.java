@@ -139,7 +139,7 @@ final class Simulation {
         } else if (choice < 985) {
             node.host.queries.ask(random.nextInt(scenario.instances));
         } else if (choice < 993) {
-            node.host.rebuilds.step(random.nextInt(scenario.instances));
+            node.host.recovery.step(random.nextInt(scenario.instances));
         } else {
             node.host.snapshotIfPossible(0);
         }
@@ -162,7 +162,7 @@ final class Simulation {
                 node.flush();
             }
             if (scenario.trouble != Scenario.Trouble.NONE) {
-                node.host.rebuilds.step(random.nextInt(scenario.instances));
+                node.host.recovery.step(random.nextInt(scenario.instances));
             }
             if (scenario.hasDrift() && random.nextInt(4) == 0) {
                 node.host.snapshotIfPossible(0);
@@ -497,9 +497,7 @@ final class Simulation {
         now += 20;
         for (SimNode node : nodes) {
             node.tick();
-            for (int i = 0; i < scenario.instances; i++) {
-                node.host.rebuilds.step(i);
-            }
+            node.host.recovery.step();
         }
         for (SimClient client : clients) {
             client.act();

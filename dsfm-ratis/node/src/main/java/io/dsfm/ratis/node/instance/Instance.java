@@ -12,6 +12,8 @@ import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
+import io.dsfm.ratis.core.fault.recovery.InstanceView;
+import io.dsfm.ratis.core.fault.recovery.RequiredState;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Failed;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Rebuilt;
@@ -21,6 +23,7 @@ import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.TaskQueue;
 import io.dsfm.ratis.support.thread.Wake;
+import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOError;
 import java.io.IOException;
@@ -32,6 +35,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * One running copy of a variant, with its own thread. It executes log entries as soon as they are appended, rolls back
@@ -60,6 +64,14 @@ public final class Instance implements Runnable {
         T run(Replica replica) throws Exception;
     }
 
+    /** How a new replica relates to the one that it replaces. */
+    private enum History {
+        /** It is at another point of the same history, so the digests and faults of the old one still apply. */
+        SAME,
+        /** It starts from a snapshot, and nothing of the old one applies. */
+        NEW
+    }
+
     private final int ordinal;
     private final StateMachineProvider provider;
     private final InstanceProfile profile;
@@ -72,7 +84,7 @@ public final class Instance implements Runnable {
     private final OutcomeWriter writer = new OutcomeWriter(this, life, this::reportProgress);
     private final InstanceFaults faults = new InstanceFaults();
     private final ProcessReplacement replacement;
-    private final Rebuilder rebuilder;
+    private final RateLimitedWarning warning = new RateLimitedWarning();
     private final InstanceThread thread;
     private final CallGate gate;
 
@@ -137,7 +149,6 @@ public final class Instance implements Runnable {
         this.fatal = fatal;
         this.abandoned = new AbandonedThreads(fatal);
         this.replacement = new ProcessReplacement(store, feed, this::signal, profile.label());
-        this.rebuilder = new Rebuilder(store, feed, life, replacement);
         this.created = first.handle((made, failure) -> true);
         boolean hasState = first.isDone() && !first.isCompletedExceptionally();
         this.replica = hasState ? first.join() : Replica.empty(provider.specificationVersion());
@@ -262,14 +273,14 @@ public final class Instance implements Runnable {
             if (!tryBegin.getAsBoolean()) {
                 throw new IOException("the node has continued without this instance");
             }
-            samples.forgetAfter(0);
             replacement.cancel();
             for (int left = attempts - 1; ; left--) {
                 try {
-                    replica = empty.call();
+                    replaceReplica(empty.call(), History.NEW);
                     restore.run(replica);
-                    reportedFault = null;
+                    reportedFault = null; // a view of the old state may have failed meanwhile
                     faults.onStateReplaced();
+                    life.onStateRead();
                     return Progress.of(replica);
                 } catch (MachineLostException e) {
                     if (left == 0 || isStopped) {
@@ -279,6 +290,15 @@ public final class Instance implements Runnable {
                 }
             }
         });
+    }
+
+    /** The only place that changes which state the instance executes on. */
+    private void replaceReplica(Replica next, History history) {
+        replica = next;
+        if (history == History.NEW) {
+            samples.forgetAfter(0);
+            reportedFault = null;
+        }
     }
 
     /** Builds another state with the instance's {@link #store}. */
@@ -302,7 +322,7 @@ public final class Instance implements Runnable {
             replacement.cancel();
             samples.onRewinding();
             long position = old.position();
-            replica = Replica.empty(old.version());
+            replaceReplica(Replica.empty(old.version()), History.SAME);
             Replica built = null;
             try {
                 built = detour.run();
@@ -318,7 +338,7 @@ public final class Instance implements Runnable {
     private void continueWith(@Nullable Replica built, long index) {
         try {
             if (state() != State.STOPPED || built != null) {
-                replica = built == null ? restore(index) : built;
+                replaceReplica(built == null ? restore(index) : built, History.SAME);
             }
         } catch (RuntimeException e) {
             onFailedBetweenInputs(e);
@@ -343,7 +363,7 @@ public final class Instance implements Runnable {
         }
         LOG.error("instance stopped, it will be restored from a snapshot: instance={}, {}", this, e.getMessage(), e);
         life.onFailed();
-        fail(QuarantineReason.THREW, life.isFoundWrong() ? progress.index() : InstanceLife.SOUND);
+        fail(QuarantineReason.THREW, requiredIf(life.isFoundWrong(), progress.index()));
     }
 
     /** The input is not to blame, so any snapshot will do. Counting a failure makes the rebuilds back off. */
@@ -355,7 +375,7 @@ public final class Instance implements Runnable {
         faults.onStorageFault(this, failure, reachedIndex);
         store.abandon("its storage failed");
         life.onFailed();
-        fail(QuarantineReason.THREW, life.isFoundWrong() ? reachedIndex : InstanceLife.SOUND);
+        fail(QuarantineReason.THREW, requiredIf(life.isFoundWrong(), reachedIndex));
     }
 
     @Override
@@ -407,16 +427,16 @@ public final class Instance implements Runnable {
     private void takeOver(MachineCall left) {
         isBusyWithTask = false;
         boolean isWrong = life.isFoundWrong() && !left.isSkippable();
-        fail(QuarantineReason.ABANDONED, isWrong ? left.index() : InstanceLife.SOUND);
+        fail(QuarantineReason.ABANDONED, requiredIf(isWrong, left.index()));
         store.forgetLatest();
         replica.unlinkKeys(); // nothing erases them any more
-        replica = Replica.empty(replica.version()); // for the tasks that run before the rebuild
+        replaceReplica(Replica.empty(replica.version()), History.SAME); // for the tasks that run before the rebuild
     }
 
     /** Lets an instance that an input or a missing version has stopped rebuild from an earlier snapshot. */
     public void allowAnySnapshot() {
         CompletableFuture<?> unused = execute(
-                stopped -> state() == State.STOPPED && faults.missingVersion() == 0 && life.stop(InstanceLife.SOUND));
+                stopped -> state() == State.STOPPED && faults.missingVersion() == 0 && life.stop(RequiredState.ANY));
     }
 
     private boolean doTasks() {
@@ -452,7 +472,7 @@ public final class Instance implements Runnable {
             onStorageFault(e);
             return true;
         } catch (MachineLostException e) {
-            onLost(e, Rebuilder.IDLE);
+            onLost(e, InstanceLife.NO_ENTRY);
             return true;
         } catch (VersionException e) {
             onOtherVersion(e);
@@ -468,11 +488,11 @@ public final class Instance implements Runnable {
         if (store.tryBeginWith(e.version())) {
             LOG.info(
                     "the log starts with another version, switching to it: instance={}, version={}", this, e.version());
-            fail(QuarantineReason.LOST, InstanceLife.SOUND);
+            fail(QuarantineReason.LOST, RequiredState.ANY);
             return;
         }
         faults.onMissingVersion(this, e.version());
-        fail(QuarantineReason.WITHOUT_VERSION, InstanceLife.WITHOUT_VERSION);
+        fail(QuarantineReason.WITHOUT_VERSION, RequiredState.OTHER_VERSION);
     }
 
     public ReplicaStore store() {
@@ -491,7 +511,7 @@ public final class Instance implements Runnable {
             throw new MachineLostException("its host process exited");
         }
         if (isTrusted()) {
-            replica = replacement.next(replica);
+            replaceReplica(replacement.next(replica), History.SAME);
         }
         samples.betweenEntries(replica);
         // If no other instance can produce results, rejoin before catching up, since the missing results must come from
@@ -512,7 +532,7 @@ public final class Instance implements Runnable {
                 ? feed.truncationSince(ordinal)
                 : feed.next(ordinal, replica.lastIndex());
         if (next.isPurged()) {
-            fail(QuarantineReason.OVERTAKEN, replica.lastIndex() + 1);
+            fail(QuarantineReason.OVERTAKEN, RequiredState.including(replica.lastIndex() + 1));
             return true;
         }
         if (next.rollbackIndex() != EntryFeed.NOT_TRUNCATED) {
@@ -549,7 +569,7 @@ public final class Instance implements Runnable {
             }
         } catch (CallGate.GivenUp e) {
             store.abandon("its call was skipped or truncated");
-            fail(QuarantineReason.ABANDONED, InstanceLife.SOUND);
+            fail(QuarantineReason.ABANDONED, RequiredState.ANY);
             return;
         } catch (MachineLostException e) {
             onLost(e, batch.index());
@@ -564,13 +584,15 @@ public final class Instance implements Runnable {
             }
             Fault threw = faults.onThrew(this, replica.call(unfinished), e);
             store.abandon("its state machine threw an exception");
-            fail(QuarantineReason.THREW, batch.index());
+            fail(QuarantineReason.THREW, RequiredState.including(batch.index()));
             faults.set(threw);
             return;
         }
         // Before the progress is published, so that it counts for no vote and no acknowledgement.
         if (mismatch != null && state() != State.QUARANTINED) {
-            writer.onContradicted(replica, mismatch);
+            boolean wasRebuilding = life.isCatchingUp();
+            life.stop(RequiredState.UNDECIDED);
+            writer.onContradicted(replica, mismatch, wasRebuilding);
         }
         publish();
     }
@@ -579,7 +601,7 @@ public final class Instance implements Runnable {
         if (replica.canRevertTo(index)) {
             replica.revertTo(index);
         } else {
-            replica = restore(index);
+            replaceReplica(restore(index), History.SAME);
         }
         writer.pass(new RolledBack(epoch));
         publish();
@@ -587,17 +609,30 @@ public final class Instance implements Runnable {
         listener.onRolledBack(this, index);
     }
 
+    /**
+     * Any snapshot will do, unless the entry crashes or hangs the process. Another instance must then get past it. Without one, the
+     * entry may just be slow, and gets more time.
+     */
     private void onLost(MachineLostException e, long atIndex) {
         if (isStopped) {
             return;
         }
-        long unsoundThrough = rebuilder.onLost(atIndex, replica.lastIndex(), leadLimit.isNeeded(ordinal));
+        boolean isWrong = life.isFoundWrong();
+        boolean isEntryToBlame = life.onProcessLost(atIndex);
+        boolean isNeeded = leadLimit.isNeeded(ordinal);
+        if (isEntryToBlame && isNeeded) {
+            store.allowMoreTime();
+        }
         LOG.warn("instance lost, it will be restored from a snapshot: instance={}, {}", this, e.getMessage());
-        fail(QuarantineReason.LOST, unsoundThrough);
+        fail(QuarantineReason.LOST, requiredIf(isWrong || (isEntryToBlame && !isNeeded), replica.lastIndex()));
     }
 
-    private void fail(QuarantineReason reason, long throughIndex) {
-        if (life.stop(throughIndex)) {
+    private static RequiredState requiredIf(boolean wouldFailAgain, long index) {
+        return wouldFailAgain ? RequiredState.including(index) : RequiredState.ANY;
+    }
+
+    private void fail(QuarantineReason reason, RequiredState required) {
+        if (life.stop(required)) {
             writer.append(new Failed(reason));
         }
         reportProgress();
@@ -617,24 +652,50 @@ public final class Instance implements Runnable {
     }
 
     private boolean startRebuild() {
-        Replica restored = rebuilder.tryRestore(this);
+        Replica restored = tryRestore();
         if (restored == null) {
             return false;
         }
-        replica = restored;
-        samples.forgetAfter(0);
-        reportedFault = null;
+        replaceReplica(restored, History.NEW);
         life.onRebuilding();
         feed.restartReader(ordinal);
         publish();
         return true;
     }
 
+    /** Returns the standby's replica, or one from a snapshot. Null means that the instance must try again later. */
+    private @Nullable Replica tryRestore() {
+        if (!life.status().required().equals(RequiredState.ANY)) {
+            replacement.cancel(); // the standby may have the same bug
+        }
+        if (replacement.isInProgress()) {
+            return null; // the standby wakes this thread when it is done
+        }
+        life.onRebuildTried();
+        try {
+            Replica standby = replacement.inherit();
+            return standby == null ? store.restore(feed.committed().index()) : standby;
+        } catch (VersionException e) {
+            throw e; // reported like one in an entry
+        } catch (IOException | RuntimeException | Error e) {
+            if (e instanceof MachineLostException) {
+                store.allowMoreTime();
+            } else {
+                life.onFailed();
+            }
+            // The snapshot may have been pruned. The next attempt finds the newer one.
+            warning.log(
+                    LOG, Level.WARN, "not rebuilt", "instance rebuild failed, will retry: instance=" + this + ", " + e);
+            return null;
+        }
+    }
+
     /** Asks to be trusted again. A rebuild executes only committed entries, so earlier truncations do not matter. */
     private void offer() {
         long epoch = feed.restartReader(ordinal);
-        life.offer();
-        writer.append(new Rebuilt(epoch, replica.position(), replica.chainDigest()));
+        if (life.tryOffer()) {
+            writer.append(new Rebuilt(epoch, replica.position(), replica.chainDigest()));
+        }
     }
 
     private void publish() {
@@ -689,6 +750,16 @@ public final class Instance implements Runnable {
         wake.signal();
     }
 
+    /** Accepts the rebuilt state. Called by the release thread. */
+    public void readmit() {
+        life.readmit();
+    }
+
+    /** Sets the state that the instance needs after it has contradicted a checkpoint. Called by the release thread. */
+    public void onContradicted(RequiredState required) {
+        life.onContradicted(required);
+    }
+
     /**
      * Rejects the rebuilt state, and forces another rebuild.
      *
@@ -699,14 +770,24 @@ public final class Instance implements Runnable {
         wake.signal();
     }
 
-    /**
-     * Lets a stopped instance rebuild from a snapshot.
-     *
-     * @param neededIndex the value of {@link InstanceLife#unsoundThrough} for which a suitable snapshot was found
-     */
-    public void rebuild(long neededIndex) {
-        life.allowRebuild(neededIndex);
+    /** Lets a stopped instance rebuild from the node's newest state, if that still meets its requirement. */
+    public void rebuild(RequiredState met) {
+        life.allowRebuild(met);
         wake.signal();
+    }
+
+    /** See {@link InstanceLife#onReleasedState}. */
+    public void onReleasedState() {
+        life.onReleasedState();
+    }
+
+    public InstanceView view() {
+        InstanceLife.Status status = life.status();
+        Fault fault = faults.current();
+        long faultSequence =
+                fault != null && fault.call().isSkippable() ? fault.call().sequence() : 0;
+        return new InstanceView(
+                ordinal, status, progress.sequence(), fault != null, faultSequence, faults.missingVersion() != 0);
     }
 
     /** Whether the instance's outcomes may become results. */

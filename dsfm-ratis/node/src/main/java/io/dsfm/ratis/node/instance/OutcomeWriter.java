@@ -85,10 +85,8 @@ final class OutcomeWriter {
         }
     }
 
-    /** Stops the instance, because it contradicts the checkpoint in its last entry. */
-    void onContradicted(Replica replica, CheckpointMismatch mismatch) {
-        boolean wasRebuilding = life.isCatchingUp();
-        life.stop(InstanceLife.DISSENTING);
+    /** The instance has stopped, because it contradicts the checkpoint in its last entry. */
+    void onContradicted(Replica replica, CheckpointMismatch mismatch, boolean wasRebuilding) {
         EntryId entry = new EntryId(replica.lastTerm(), replica.lastIndex());
         append(new OutcomeQueue.Contradicted(entry, mismatch, replica.matchedSequence(), wasRebuilding));
     }

@@ -37,7 +37,7 @@ public final class StateSamples {
     private final NavigableMap<Long, Request> requests = new TreeMap<>();
 
     /** By requesting node: a digest is wanted after the first entry from this index on. */
-    private final Map<String, Long> appointments = new HashMap<>();
+    private final Map<String, Long> watches = new HashMap<>();
 
     /** The periodic points since the last {@link #drainPeriodic}. */
     private final List<StatePoint> periodic = new ArrayList<>();
@@ -52,18 +52,18 @@ public final class StateSamples {
 
     private CompletableFuture<StatePoint> next = new CompletableFuture<>();
 
-    /** Replaces a node's appointment, and returns whether the instance accepts it. Signal the instance afterwards. */
-    public synchronized boolean tryAppoint(String node, long index, boolean evenIfSlow) {
+    /** Replaces the entry at which a node wants a digest, and returns whether the instance accepts it. Signal the instance afterwards. */
+    public synchronized boolean tryWatch(String node, long index, boolean evenIfSlow) {
         if (!evenIfSlow && isSlow.getAsBoolean()) {
             return false;
         }
-        appointments.put(node, index);
+        watches.put(node, index);
         firstAskedIndex = Math.min(firstAskedIndex, index);
         return true;
     }
 
     public synchronized void cancel(String node) {
-        appointments.remove(node);
+        watches.remove(node);
     }
 
     /** Asks for a digest after the entry at {@code index}. Signal the instance afterwards. */
@@ -102,11 +102,11 @@ public final class StateSamples {
 
     private synchronized boolean isWanted(StatePoint point) {
         requests.headMap(point.index()).clear();
-        if (appointments.values().removeIf(index -> index <= point.index())) {
+        if (watches.values().removeIf(index -> index <= point.index())) {
             requests.put(point.index(), Request.EVEN_IF_SLOW);
         }
-        firstAskedIndex = appointments.values().stream()
-                .reduce(requests.isEmpty() ? Long.MAX_VALUE : requests.firstKey(), Math::min);
+        firstAskedIndex =
+                watches.values().stream().reduce(requests.isEmpty() ? Long.MAX_VALUE : requests.firstKey(), Math::min);
         Request request = requests.getOrDefault(point.index(), Request.DONE);
         if (digests.containsKey(point) || request == Request.IF_QUICK && isSlow.getAsBoolean()) {
             onDone();

@@ -1,6 +1,5 @@
 /**
- * A node's status, metrics, liveness and readiness, and the HTTP endpoints for them. They only read other components,
- * except for {@code Housekeeping}, which repairs a node whose instances are unhealthy.
+ * A node's status, metrics, liveness and readiness, and the HTTP endpoints for them. They only read other components.
  */
 @NullMarked
 package io.dsfm.ratis.node.monitoring;

@@ -9,8 +9,8 @@ import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
 import io.dsfm.ratis.core.fault.recovery.Headway;
-import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
+import io.dsfm.ratis.core.fault.recovery.RequiredState;
 import io.dsfm.ratis.core.race.Arbiter;
 import io.dsfm.ratis.core.race.ArbiterEffects;
 import io.dsfm.ratis.core.race.Divergence;
@@ -187,8 +187,10 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
             }
         }
         arbiter.onUntrusted(ordinal, QuarantineReason.DISAGREED);
-        instance.life()
-                .onContradicted(isVoid ? InstanceLife.SOUND : found.entry().index());
+        instance.onContradicted(
+                isVoid
+                        ? RequiredState.ANY
+                        : RequiredState.including(found.entry().index()));
     }
 
     private boolean hasUndecidedFallback(int instance, long throughSequence) {
@@ -303,7 +305,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         if (!isWrong
                 && !arbiter.isContradicted(rebuilt.position(), rebuilt.chainDigest())
                 && arbiter.tryReadmit(instance.ordinal(), rebuilt.position(), rebuilt.epoch())) {
-            instance.life().readmit();
+            instance.readmit();
             dissents.onReadmitted(instance);
             alarm.onReadmitted(instance.ordinal());
         } else {

@@ -7,8 +7,8 @@ import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.fault.call.CallAnswer;
 import io.dsfm.ratis.core.fault.call.CallAnswer.Standing;
 import io.dsfm.ratis.core.fault.call.CallAnswer.Trace;
-import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
+import io.dsfm.ratis.core.fault.recovery.RequiredState;
 import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
@@ -103,7 +103,7 @@ public record CallStandings(
                 isStuck |= call.isOf(obstacle);
                 mayReachIt |= isDecidedFirst(obstacle, call);
             } else if (state == State.STOPPED) {
-                mayReachIt |= watch.instance().life().unsoundThrough() == InstanceLife.SOUND;
+                mayReachIt |= watch.instance().life().status().required().equals(RequiredState.ANY);
             } else if (!watch.instance().life().isQuarantined()) {
                 return Standing.RUNNING;
             }

@@ -258,6 +258,16 @@ public final class Execution implements InstanceListener {
         isLoading = false;
     }
 
+    /** The instance's state is about to be replaced, and must not be trusted any more. */
+    void onReloading(Instance instance) {
+        instance.life().onReloading();
+    }
+
+    /** The instance's own code has failed in the restore. */
+    void onRestoreFailed(Instance instance) {
+        instance.life().onFailed();
+    }
+
     void pause() throws IOException {
         isLoading = true;
         instances.forEach(Instance::pause);

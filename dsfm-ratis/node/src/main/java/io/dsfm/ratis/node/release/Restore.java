@@ -89,7 +89,7 @@ public final class Restore {
         try {
             execution.pause();
             for (Instance instance : execution.instances()) {
-                instance.life().onReloading();
+                execution.onReloading(instance);
                 start(instance, ATTEMPTS_WITH_OTHERS, () -> tryBeginReload(instance), file, identity);
             }
             Progress restored = awaitAny(file, identity);
@@ -103,7 +103,7 @@ public final class Restore {
 
     private synchronized boolean tryBeginReload(Instance instance) {
         if (!isOver) {
-            instance.life().onReloading(); // again, since its last entry may have stopped it
+            execution.onReloading(instance); // again, since its last entry may have stopped it
             execution.feed().restartReader(instance.ordinal());
         }
         return !isOver;
@@ -207,7 +207,7 @@ public final class Restore {
         }
         lost.forEach((instance, failure) -> {
             if (failure instanceof RefusedSnapshotException || failure instanceof MachineCreationException) {
-                instance.life().onFailed();
+                execution.onRestoreFailed(instance);
             }
             if (file != null
                     && restored.isEmpty()

@@ -2,13 +2,13 @@ package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.fault.recovery.Backoff;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stored.snapshot.WriteControl;
-import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,15 +16,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Saves the states that have lost a dispute, and the log that reproduces them, before they are replaced.
  *
- * <p>Threading: any thread. Each record is written on its own thread.
+ * <p>Threading: any thread. A worker writes each record.
  *
  * <p>Failure: a record that fails or takes too long is given up, because recovery waits for it.
  */
@@ -36,14 +36,15 @@ final class Evidence {
     private final Execution execution;
     private final SnapshotFile.Identity identity;
     private final EvidenceStore store;
-    private final RebuildBackoff backoff = new RebuildBackoff();
+    private final Executor workers;
+    private final Backoff backoff = new Backoff();
     /** By instance: its number of rebuilds when its state was last considered. */
     private final long[] consideredAt;
 
     private CompletableFuture<Boolean> writing = CompletableFuture.completedFuture(true);
-    private @Nullable Thread writer;
 
-    Evidence(Execution execution, SnapshotStore snapshots) {
+    Evidence(Execution execution, SnapshotStore snapshots, Executor workers) {
+        this.workers = workers;
         this.execution = execution;
         this.identity = snapshots.identity();
         this.store = new EvidenceStore(snapshots);
@@ -57,10 +58,7 @@ final class Evidence {
             return writing;
         }
         boolean isReplay = execution.release().checkpoints().hasLostChoice();
-        List<Instance> losers = execution.instances().stream()
-                .filter(each -> consideredAt[each.ordinal()] != each.rebuilds() && !execution.isUnloaded())
-                .filter(each -> isReplay ? !isChosen(each) : isOutvoted(each))
-                .toList();
+        List<Instance> losers = losers(isReplay);
         losers.forEach(each -> consideredAt[each.ordinal()] = each.rebuilds());
         long nowNanos = System.nanoTime();
         if (!losers.isEmpty() && (isReplay || backoff.isDue(nowNanos))) {
@@ -69,22 +67,27 @@ final class Evidence {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
             var unused = done.thenRun(control::cancel);
             writing = done.completeOnTimeout(false, WRITE_SECONDS_MAX, TimeUnit.SECONDS);
-            writer = Daemons.named("evidence").newThread(() -> done.complete(tryWrite(losers, control)));
-            writer.start();
+            workers.execute(() -> done.complete(tryWrite(losers, control)));
         }
         return writing;
     }
 
-    /** Gives up the record in progress, and waits until it no longer writes. */
-    void stop(long timeoutMillis) throws InterruptedException {
-        Thread running;
-        synchronized (this) {
-            writing.complete(false);
-            running = writer;
-        }
-        if (running != null) {
-            running.join(timeoutMillis);
-        }
+    /** Whether {@link #keep} has work to start or to finish. */
+    synchronized boolean isUnsaved() {
+        return !writing.isDone()
+                || !losers(execution.release().checkpoints().hasLostChoice()).isEmpty();
+    }
+
+    /** Gives up the record in progress. */
+    synchronized void cancel() {
+        writing.complete(false);
+    }
+
+    private List<Instance> losers(boolean isReplay) {
+        return execution.instances().stream()
+                .filter(each -> consideredAt[each.ordinal()] != each.rebuilds() && !execution.isUnloaded())
+                .filter(each -> isReplay ? !isChosen(each) : isOutvoted(each))
+                .toList();
     }
 
     private boolean isOutvoted(Instance instance) {

@@ -65,7 +65,7 @@ final class JobSteps {
     volatile boolean isUnconfirmed;
 
     /** Whether the job has ended because it could not agree with the voters on an entry. */
-    volatile boolean hasMissedAppointments;
+    volatile boolean hasFoundNoEntry;
 
     private volatile Supplier<CommandProgress> progress = () -> working("starting a snapshot");
 
@@ -90,14 +90,14 @@ final class JobSteps {
     }
 
     /** Whether a captured state may be published. */
-    enum Standing {
+    enum Validity {
         PENDING,
-        SOUND,
-        VOID
+        VALID,
+        INVALID
     }
 
     /** The point at which an instance's state was captured. */
-    record Origin(EntryId entry, int version, long sequence, long position, Supplier<Standing> standing) {}
+    record Origin(EntryId entry, int version, long sequence, long position, Supplier<Validity> validity) {}
 
     /** The snapshot must include {@code neededIndex}, unless the log ends before it. */
     JobSteps(Execution execution, @Nullable StateProtocol states, WriteControl control, long neededIndex) {
@@ -166,7 +166,7 @@ final class JobSteps {
         return origin(instance, replica, compare(instance, StatePoint.of(replica, false)));
     }
 
-    Origin origin(Instance instance, Replica replica, Supplier<Standing> comparison) throws IOException {
+    Origin origin(Instance instance, Replica replica, Supplier<Validity> comparison) throws IOException {
         if (replica.lastIndex() == 0 || replica.isSuspended()) {
             throw new ObsoleteException("the instance is in the initial state, or in the middle of an entry");
         }
@@ -186,14 +186,14 @@ final class JobSteps {
                                 && instance.life().keepsState()
                                 && instance.rebuilds() == rebuilds
                         ? comparison.get()
-                        : Standing.VOID);
+                        : Validity.INVALID);
     }
 
     /** The comparison starts with the digest that the snapshot takes anyway, because a second one could be slow. */
-    private Supplier<Standing> compare(Instance instance, StatePoint point) {
+    private Supplier<Validity> compare(Instance instance, StatePoint point) {
         StateProtocol protocol = states;
         if (protocol == null) {
-            return () -> Standing.SOUND;
+            return () -> Validity.VALID;
         }
         CompletableFuture<@Nullable StatePoll> started =
                 instance.samples.nextDigest().thenApply(taken -> taken.equals(point) ? protocol.compare(point) : null);
@@ -203,17 +203,17 @@ final class JobSteps {
             if (poll != null
                     && (!poll.isComplete()
                             || execution.release().states().hold().isDispute())) {
-                return Standing.PENDING;
+                return Validity.PENDING;
             }
-            return poll != null && poll.supports(instance.ordinal()) ? Standing.SOUND : Standing.VOID;
+            return poll != null && poll.supports(instance.ordinal()) ? Validity.VALID : Validity.INVALID;
         };
     }
 
     /** Captures an instance's state at an entry where a majority can confirm it. */
-    <T> T capture(Instance instance, boolean followsSettlement, Capture.Task<T> task) throws IOException {
+    <T> T capture(Instance instance, boolean followsSettlement, Confirmation.Capture<T> task) throws IOException {
         return states == null
                 ? call(instance, replica -> task.run(replica, origin(instance, replica)))
-                : new Capture(execution, this, instance, states.confirm(instance, followsSettlement)).run(task);
+                : new Confirmation(execution, states, this, instance, followsSettlement).capture(task);
     }
 
     /**
@@ -246,7 +246,7 @@ final class JobSteps {
     }
 
     /** Waits until a state with this last entry, input and outcome may be published. The results are not yet fsynced. */
-    void awaitCommitted(long index, long sequence, long position, Supplier<Standing> standing) throws IOException {
+    void awaitCommitted(long index, long sequence, long position, Supplier<Validity> validity) throws IOException {
         progress = () -> waiting(
                 "waiting until the snapshot's last entry is committed and executed",
                 Math.max(0, index - execution.feed().committed().index()) + Math.max(0, index - leastExecuted()));
@@ -258,13 +258,13 @@ final class JobSteps {
                     && !execution.release().doubtsState();
             requireNoHalt();
             // Checked second: the entry that was committed may have replaced the snapshot's.
-            Standing now = standing.get();
-            if (now == Standing.VOID
+            Validity now = validity.get();
+            if (now == Validity.INVALID
                     || execution.release().checkpoints().needsReplay()
                     || !execution.feed().isOpen()) {
                 throw new ObsoleteException("its entries were truncated, or its instance was contradicted or restored");
             }
-            if (isCommitted && now == Standing.SOUND) {
+            if (isCommitted && now == Validity.VALID) {
                 break;
             }
             sleep();

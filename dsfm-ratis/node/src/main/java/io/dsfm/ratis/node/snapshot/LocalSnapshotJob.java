@@ -6,7 +6,7 @@ import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.JobSteps.ObsoleteException;
 import io.dsfm.ratis.node.snapshot.JobSteps.Origin;
-import io.dsfm.ratis.node.snapshot.JobSteps.Standing;
+import io.dsfm.ratis.node.snapshot.JobSteps.Validity;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
 import io.dsfm.statemachine.StateMachine;
@@ -124,13 +124,13 @@ final class LocalSnapshotJob {
         return decisions.settledSequence() > 0 && decisions.lastIndex() > plan.portableIndex();
     }
 
-    private static Standing worstOf(List<Origin> origins) {
-        List<Standing> all =
-                origins.stream().map(origin -> origin.standing().get()).toList();
-        if (all.contains(Standing.VOID)) {
-            return Standing.VOID;
+    private static Validity worstOf(List<Origin> origins) {
+        List<Validity> all =
+                origins.stream().map(origin -> origin.validity().get()).toList();
+        if (all.contains(Validity.INVALID)) {
+            return Validity.INVALID;
         }
-        return all.contains(Standing.PENDING) ? Standing.PENDING : Standing.SOUND;
+        return all.contains(Validity.PENDING) ? Validity.PENDING : Validity.VALID;
     }
 
     private boolean tryCapture() throws IOException {

@@ -5,8 +5,10 @@ import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.core.base.replica.SnapshotHeader;
+import io.dsfm.ratis.core.fault.recovery.JobResult.Offered;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.network.message.PeerRequests;
+import io.dsfm.ratis.node.group.coordination.Polls;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.peer.PeerNetwork;
@@ -16,12 +18,14 @@ import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stored.snapshot.WriteControl;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -30,11 +34,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gets a snapshot from another member's {@link SnapshotSupply}, and checks it against this node's log.
  *
- * <p>Threading: one thread at a time, which blocks.
+ * <p>Threading: one thread at a time, which blocks. Any thread may call {@link #leastIndex}.
  */
 public final class PeerSnapshots {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    static final Duration SILENCE_MAX = Duration.ofNanos(SnapshotTurns.SILENT_NANOS);
+
     /** Bounds the search for a snapshot's checkpoint. The instances compare all later ones anyway. */
     private static final int ENTRIES_SEARCHED_MAX = 64;
 
@@ -45,11 +51,11 @@ public final class PeerSnapshots {
     private final SnapshotStore store;
     /** The members that have been tried, most recent last. */
     private final List<String> tried = new ArrayList<>();
-    /** The members whose last answer was that their snapshots are damaged. They may have exited since. */
-    private final Set<String> damaged = new HashSet<>();
+    /** By member: whether its last answer was that its snapshots are damaged. It may have exited since. */
+    private final Map<String, Boolean> damaged = new HashMap<>();
 
     /** The latest entry for which a copy was rejected as too old. */
-    private long leastIndex;
+    private volatile long leastIndex;
 
     public PeerSnapshots(PeerNetwork network, RaftStatus log, Members members, EntryFeed feed, SnapshotStore store) {
         this.network = network;
@@ -61,17 +67,17 @@ public final class PeerSnapshots {
 
     /** Returns a member that has or is taking a snapshot with this entry, or null. Members take turns, followers first. */
     @Nullable
-    String findSource(long index, BooleanSupplier isPointless) {
+    Offered findSource(long index, BooleanSupplier isPointless) {
         String leader = log.leaderId();
         List<String> others = new ArrayList<>(members.others(log.self()));
         tried.retainAll(others);
         others.sort(Comparator.<String>comparingInt(tried::indexOf).thenComparing(node -> node.equals(leader)));
         for (String node : others) {
             try {
-                ask(node, index, isPointless);
+                Offered offered = ask(node, index, isPointless);
                 tried.remove(node);
                 tried.add(node);
-                return node;
+                return offered;
             } catch (IOException e) {
                 // It is down, unhealthy or of an earlier version.
             }
@@ -85,63 +91,53 @@ public final class PeerSnapshots {
     }
 
     /** Whether every other member has said that its snapshots are damaged. One that never answered may have a good copy. */
-    boolean areAllDamaged(BooleanSupplier isPointless) {
+    boolean areAllDamaged() {
         List<String> others = List.copyOf(members.others(log.self()));
-        for (String node : others) {
-            try {
-                if (ask(node, SnapshotSupply.DAMAGE_QUERY, isPointless).equals(SnapshotSupply.DAMAGED)) {
-                    damaged.add(node);
-                } else {
-                    damaged.remove(node);
-                }
-            } catch (IOException e) {
-                // It is down or of an earlier version.
-            }
-        }
-        return damaged.containsAll(others);
+        Polls.askOnce(others, SILENCE_MAX, node -> request(node, SnapshotSupply.DAMAGE_QUERY))
+                .forEach((node, reply) -> damaged.put(node, reply.equals(SnapshotSupply.DAMAGED)));
+        return others.stream().allMatch(node -> damaged.getOrDefault(node, false));
     }
 
-    private EntryId ask(String node, long index, BooleanSupplier isPointless) throws IOException {
+    private CompletableFuture<EntryId> request(String node, long index) {
         var supply = Peer.SnapshotSupply.newBuilder().setIndex(index);
-        return JobSteps.await(
-                PeerRequests.ask(network, node, Peer.Request.newBuilder().setSnapshotSupply(supply))
-                        .thenApply(reply -> PeerCodec.decode(reply.getSnapshotEntry()))
-                        .orTimeout(SnapshotTurns.SILENT_NANOS, TimeUnit.NANOSECONDS),
-                isPointless);
+        return PeerRequests.ask(network, node, Peer.Request.newBuilder().setSnapshotSupply(supply))
+                .thenApply(reply -> PeerCodec.decode(reply.getSnapshotEntry()));
+    }
+
+    private Offered ask(String node, long index, BooleanSupplier isPointless) throws IOException {
+        CompletableFuture<EntryId> reply =
+                request(node, index).orTimeout(SnapshotTurns.SILENT_NANOS, TimeUnit.NANOSECONDS);
+        return new Offered(node, JobSteps.await(reply, isPointless));
+    }
+
+    /** Asks a member again after a moment. */
+    Offered askAgain(String node, long index, BooleanSupplier isPointless) throws IOException {
+        LockSupport.parkNanos(this, POLL_NANOS);
+        return ask(node, index, isPointless);
     }
 
     /** Waits until the member has its snapshot and this node knows it to be committed. */
-    SnapshotFetch await(String node, long index, BooleanSupplier isPointless) throws IOException {
-        return await(node, index, isPointless, () -> false);
+    SnapshotFetch await(Offered first, long index, BooleanSupplier isPointless) throws IOException {
+        long startNanos = System.nanoTime();
+        Offered offered = first;
+        while (offered.entry().index() < index
+                || feed.committed().index() < offered.entry().index()) {
+            if (isPointless.getAsBoolean() || System.nanoTime() - startNanos > SnapshotTurns.TURN_NANOS_MAX) {
+                throw new IOException("gave up waiting for the snapshot of " + first.node());
+            }
+            offered = askAgain(first.node(), index, isPointless);
+        }
+        return source(first.node(), offered.entry());
     }
 
-    private SnapshotFetch await(String node, long index, BooleanSupplier isPointless, BooleanSupplier isBlocked)
-            throws IOException {
-        long startNanos = System.nanoTime();
-        EntryId entry = ask(node, index, isPointless);
-        while (entry.index() < index || feed.committed().index() < entry.index()) {
-            if (isPointless.getAsBoolean() || System.nanoTime() - startNanos > SnapshotTurns.TURN_NANOS_MAX) {
-                throw new IOException("gave up waiting for the snapshot of " + node);
-            }
-            if (entry.index() < index && isBlocked.getAsBoolean()) {
-                throw new IOException("the snapshot of " + node + " waits for results that need this node");
-            }
-            LockSupport.parkNanos(this, POLL_NANOS);
-            entry = ask(node, index, isPointless);
-        }
+    private SnapshotFetch source(String node, EntryId entry) {
         return new SnapshotFetch(
                 new SnapshotTurns.Source(node, entry), request -> PeerRequests.ask(network, node, request), () -> {});
     }
 
-    /**
-     * Waits for the member's snapshot, and copies it. The caller discards the copy.
-     *
-     * @param isBlocked whether the member cannot finish a new snapshot without this node
-     */
-    SnapshotStore.Temporary fetch(
-            String node, long index, WriteControl control, BooleanSupplier isPointless, BooleanSupplier isBlocked)
-            throws IOException {
-        SnapshotFetch source = await(node, index, isPointless, isBlocked);
+    /** Copies a member's snapshot. The caller discards the copy. */
+    SnapshotStore.Temporary fetch(String node, EntryId entry, WriteControl control) throws IOException {
+        SnapshotFetch source = source(node, entry);
         SnapshotStore.Temporary copy = store.copyTemporary(source, control);
         try {
             SnapshotFile.read(

@@ -5,10 +5,9 @@ import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.fault.dispute.StateVote;
+import io.dsfm.ratis.core.fault.recovery.Backoff;
 import io.dsfm.ratis.core.fault.recovery.Headway;
-import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.network.message.PeerCodec;
-import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.LogPins;
@@ -43,7 +42,7 @@ final class ReleasedStates {
 
     private final Execution execution;
     private final SnapshotStore store;
-    private final RebuildBackoff retries = new RebuildBackoff();
+    private final Backoff retries = new Backoff();
     private CompletableFuture<?> computing = CompletableFuture.completedFuture(null);
     private Input.Checkpoint attempted = Input.Checkpoint.NONE;
     private volatile boolean isStopped;
@@ -112,7 +111,7 @@ final class ReleasedStates {
         if (execution.isLoading() || execution.release().checkpoints().needsReplay()) {
             return execution.release().checkpoints().hasLostChoice() ? StateVote.NO_SAY : StateVote.MISSING;
         }
-        if (witnesses(result).isEmpty()) {
+        if (replayers(result).isEmpty()) {
             boolean isFaulty = execution.isStalled()
                     || execution.instances().stream()
                             .noneMatch(each -> each.life().mayBeRight());
@@ -124,18 +123,10 @@ final class ReleasedStates {
                 : StateVote.MISSING;
     }
 
-    /** Whether the instance has thrown or hangs in a call after this sequence. */
-    static boolean failsAfter(Instance instance, long sequence) {
-        Fault fault = instance.faults().current();
-        return fault != null && fault.call().isSkippable() && fault.call().sequence() > sequence;
-    }
-
-    /** Returns the instances that have computed the result and are not stuck, the trusted ones first. */
-    List<Instance> witnesses(Input.Checkpoint result) {
+    /** Returns the instances that can replay up to the result, the trusted ones first. */
+    private List<Instance> replayers(Input.Checkpoint result) {
         return execution.instances().stream()
-                .filter(each -> each.isTrusted()
-                        ? each.faults().current() == null && each.progress().sequence() >= result.sequence()
-                        : each.state() == InstanceLife.State.STOPPED && failsAfter(each, result.sequence()))
+                .filter(each -> each.view().canReplayTo(result.sequence()))
                 .sorted(Comparator.comparing(each -> !each.isTrusted()))
                 .toList();
     }
@@ -143,24 +134,24 @@ final class ReleasedStates {
     private void tryCompute(Input.Checkpoint result) {
         Path file = store.newReleasedStateFile();
         try (LogPins.Pin pin = execution.feed().pins().pin()) {
-            List<Instance> witnesses = witnesses(result);
+            List<Instance> instances = replayers(result);
             Map<Instance, ReleasedState> states = new LinkedHashMap<>();
-            for (Instance witness : witnesses) {
+            for (Instance instance : instances) {
                 try {
-                    states.put(witness, ask(witness, result, file, states.isEmpty()));
+                    states.put(instance, ask(instance, result, file, states.isEmpty()));
                 } catch (IOException e) {
-                    // The first witness may still be writing the file.
-                    if (witness.isTrusted() || witness.isBusyWithTask() && states.isEmpty()) {
+                    // The first instance may still be writing the file.
+                    if (instance.isTrusted() || instance.isBusyWithTask() && states.isEmpty()) {
                         throw e;
                     }
-                    LOG.warn("a stopped instance cannot confirm the state: instance={}, {}", witness, e.getMessage());
+                    LOG.warn("a stopped instance cannot confirm the state: instance={}, {}", instance, e.getMessage());
                 }
             }
             store.keep(requireAgreed(states));
             LOG.info(
                     "computed the state after the last released result: sequence={}, instances={}",
                     result.sequence(),
-                    witnesses);
+                    instances);
         } catch (IOException | RuntimeException e) {
             LOG.warn(
                     "cannot compute the state after the last released result, will retry: sequence={}, {}",
@@ -170,17 +161,18 @@ final class ReleasedStates {
         }
     }
 
-    /** Lets one witness compute the state. A stopped one is not needed for results, so it is left behind if it hangs. */
-    private ReleasedState ask(Instance witness, Input.Checkpoint result, Path file, boolean isWriter)
+    /** Lets one instance compute the state. A stopped one is not needed for results, so it is left behind if it hangs. */
+    private ReleasedState ask(Instance instance, Input.Checkpoint result, Path file, boolean isWriter)
             throws IOException {
         CompletableFuture<ReleasedState> state = new CompletableFuture<>();
         WriteControl writing = new WriteControl(false);
         CompletableFuture<Boolean> replayed =
-                witness.rewind(() -> replay(witness, result, file, isWriter ? writing : null, state));
+                instance.rewind(() -> replay(instance, result, file, isWriter ? writing : null, state));
         Headway steps = new Headway();
-        BooleanSupplier isHung = () -> steps.idleNanos(witness.taskSteps() + writing.bytes(), System.nanoTime())
+        BooleanSupplier isHung = () -> steps.idleNanos(instance.taskSteps() + writing.bytes(), System.nanoTime())
                 > execution.release().stallNanos();
-        JobSteps.await(replayed, () -> isStopped || witness.isEnded() || !witness.isTrusted() && isHung.getAsBoolean());
+        JobSteps.await(
+                replayed, () -> isStopped || instance.isEnded() || !instance.isTrusted() && isHung.getAsBoolean());
         return state.join();
     }
 
@@ -206,12 +198,12 @@ final class ReleasedStates {
     }
 
     /**
-     * Runs on the witness's thread, and completes {@code state}.
+     * Runs on the instance's thread, and completes {@code state}.
      *
-     * @param writing null if another witness has written the file
+     * @param writing null if another instance has written the file
      */
     private Replica replay(
-            Instance witness,
+            Instance instance,
             Input.Checkpoint result,
             Path file,
             @Nullable WriteControl writing,
@@ -219,20 +211,20 @@ final class ReleasedStates {
             throws IOException {
         EntryFeed feed = execution.feed();
         long choiceIndex = feed.decisions().lastChoiceIndex();
-        Replica replica = witness.store().restore(feed.committed().index(), witness::onTaskStep);
+        Replica replica = instance.store().restore(feed.committed().index(), instance::onTaskStep);
         while (replica.sequence() < result.sequence()) {
-            InputBatch batch = isStopped || witness.isEnded()
+            InputBatch batch = isStopped || instance.isEnded()
                     ? null
                     : feed.read(replica.lastIndex(), feed.committed().index());
             if (batch == null || replica.execute(batch, result.sequence(), outcome -> {}) != null) {
                 throw new IOException(
-                        "a replay has stopped early: instance=" + witness + ", index=" + replica.lastIndex());
+                        "a replay has stopped early: instance=" + instance + ", index=" + replica.lastIndex());
             }
-            witness.onTaskStep();
+            instance.onTaskStep();
         }
         if (!result.equals(new Input.Checkpoint(replica.sequence(), replica.chainDigest()))) {
             throw new IOException(
-                    "a replay gives other results: instance=" + witness + ", sequence=" + replica.sequence());
+                    "a replay gives other results: instance=" + instance + ", sequence=" + replica.sequence());
         }
         replica.suspendEntry();
         if (writing != null) {

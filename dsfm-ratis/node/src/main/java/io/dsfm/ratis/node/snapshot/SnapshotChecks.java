@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.fault.recovery.Backoff;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
@@ -54,7 +55,7 @@ public final class SnapshotChecks implements Restorability {
     private final RateLimitedWarning notice = new RateLimitedWarning();
 
     /** Spaces out the attempts at a snapshot whose check was inconclusive. */
-    private final RebuildBackoff retries = new RebuildBackoff();
+    private final Backoff retries = new Backoff();
 
     private volatile @Nullable Thread thread;
     private volatile boolean isStopped;

@@ -63,14 +63,14 @@ final class SnapshotJob {
      * A complete file that has not been fsynced.
      *
      * @param source where it came from, for the log
-     * @param standing of the state that it holds
+     * @param validity of the state that it holds
      */
     record Draft(
             SnapshotStore.Temporary file,
             long sequence,
             long position,
             String source,
-            Supplier<JobSteps.Standing> standing) {}
+            Supplier<JobSteps.Validity> validity) {}
 
     private record Frozen(Origin origin, FrozenReplica state, Thread owner) {}
 
@@ -150,7 +150,7 @@ final class SnapshotJob {
         }
     }
 
-    private <T> T capture(Instance instance, Capture.Task<T> task) throws IOException {
+    private <T> T capture(Instance instance, Confirmation.Capture<T> task) throws IOException {
         return steps.capture(instance, store.precedesSettlement(), (replica, origin) -> {
             writer = instance;
             return task.run(replica, origin);
@@ -237,7 +237,7 @@ final class SnapshotJob {
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)));
         SnapshotStore.Temporary file = store.writeTemporary(origin.entry(), origin.version(), content, control);
 
-        return new Draft(file, origin.sequence(), origin.position(), source, origin.standing());
+        return new Draft(file, origin.sequence(), origin.position(), source, origin.validity());
     }
 
     /** Copies another node's snapshot, and checks it against this node's log and results. */
@@ -258,11 +258,11 @@ final class SnapshotJob {
         steps.report(() -> "verifying the snapshot of " + source.node());
         try {
             SnapshotHeader header = headerOf(file, source);
-            Supplier<JobSteps.Standing> standing =
+            Supplier<JobSteps.Validity> validity =
                     () -> execution.feed().truncations() == truncations && execution.isFit()
-                            ? JobSteps.Standing.SOUND
-                            : JobSteps.Standing.VOID;
-            Draft draft = new Draft(file, header.sequence(), header.position(), source.node(), standing);
+                            ? JobSteps.Validity.VALID
+                            : JobSteps.Validity.INVALID;
+            Draft draft = new Draft(file, header.sequence(), header.position(), source.node(), validity);
             awaitCommitted(draft);
             String difference = differenceFrom(header, source);
             if (difference != null) {
@@ -325,7 +325,7 @@ final class SnapshotJob {
     }
 
     private void awaitCommitted(Draft draft) throws IOException {
-        steps.awaitCommitted(draft.file().stored().index(), draft.sequence(), draft.position(), draft.standing());
+        steps.awaitCommitted(draft.file().stored().index(), draft.sequence(), draft.position(), draft.validity());
         execution.stream().force();
     }
 }

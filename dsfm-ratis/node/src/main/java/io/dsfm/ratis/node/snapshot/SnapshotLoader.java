@@ -3,6 +3,8 @@ package io.dsfm.ratis.node.snapshot;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.fault.recovery.JobResult;
+import io.dsfm.ratis.core.fault.recovery.RecoveryPlanner;
 import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Restore;
@@ -13,15 +15,16 @@ import io.dsfm.ratis.stored.snapshot.DamagedSnapshotsException;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
-import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +36,8 @@ import org.slf4j.LoggerFactory;
  * after the node has joined its group.
  *
  * <p>Ratis needs only the snapshot's last entry, which is in the file's name. The content is verified and loaded in the
- * background, while the node already stores entries and votes. If the content is damaged, the instances restore an
- * older snapshot and replay the log from there. Ratis need not know, because those entries are committed. The same holds for an intact
- * snapshot that does not restore. If no older state connects to the log, {@link NodeRebuild} fetches another, or uses what {@link Retention} has kept. For a refused
- * snapshot, the start fails after a moment. For damage, the node runs without a state while any member may have a good copy.
+ * background, while the node already stores entries and votes. If the content is damaged or does not restore, the
+ * {@link RecoveryPlanner} may choose an older state, from which the instances replay the log. Ratis need not know, because those entries are committed.
  *
  * <p>If there is a usable {@linkplain LocalSnapshots local snapshot}, the instances start from that instead, and the
  * portable one is verified afterwards.
@@ -48,19 +49,15 @@ import org.slf4j.LoggerFactory;
  *   <li>Log segments must be deleted, which only a verified snapshot justifies.
  * </ul>
  *
- * <p>Threading: the starting thread calls {@link #prepare}. The restore runs on its own thread and holds this
+ * <p>Threading: the starting thread calls {@link #prepare}. Each later restore runs on a worker of the {@link RecoveryAgent} and holds this
  * object's lock, so that a snapshot from the leader is loaded only after the restore has ended.
  */
 public final class SnapshotLoader {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoader.class);
 
-    /** How long a starting node whose snapshot is refused looks for another member's before it fails. */
-    private static final long REPAIR_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private final Execution execution;
     private final SnapshotStore store;
-    private final Retention retention;
     private final LocalSnapshots local;
     private final Runnable onDeferred;
     private final Runnable replaceDamaged;
@@ -76,10 +73,11 @@ public final class SnapshotLoader {
 
     private volatile boolean hasOtherMembers;
 
-    /** Why the instances have refused the snapshot at startup, or null. */
+    /** Why the last restore at startup has failed, or null. */
     private volatile @Nullable Throwable startFailure;
 
-    private volatile long startFailedNanos;
+    private volatile long startNanos;
+    private final AtomicLong installations = new AtomicLong();
     private volatile boolean isSuperseded;
     private volatile boolean isInstalling;
 
@@ -95,14 +93,12 @@ public final class SnapshotLoader {
     public SnapshotLoader(
             Execution execution,
             SnapshotStore store,
-            Retention retention,
             LocalSnapshots local,
             Runnable onDeferred,
             Runnable replaceDamaged,
             Fatal fatal) {
         this.execution = execution;
         this.store = store;
-        this.retention = retention;
         this.local = local;
         this.onDeferred = onDeferred;
         this.replaceDamaged = replaceDamaged;
@@ -156,114 +152,115 @@ public final class SnapshotLoader {
                 && SegmentName.in(segments).stream().anyMatch(segment -> segment.firstIndex() == 0);
     }
 
-    /** Says what may replace a stored snapshot that does not restore. Call it before {@link #start}. */
+    /** Says what may replace a stored snapshot that does not restore. Call it before {@link #prepare}. */
     public void replaceRefused(boolean fromMembers, BooleanSupplier unlessIncompatible) {
         hasOtherMembers = fromMembers;
         isBuildIncompatible = unlessIncompatible;
     }
 
-    /** Starts the deferred restore, if there is one. The log must be open. */
-    public void start() {
+    /** Returns whether the state remains to be restored. The log must be open. */
+    boolean tryBeginStart() {
         SnapshotName assumed = deferred;
         if (isDeferred) {
             LOG.info(
                     "restoring the state; this node already stores entries and votes: snapshot={}",
                     assumed == null ? "local" : assumed.file());
-            Daemons.start("restore", () -> {
-                boolean isUnread = restore(assumed);
-                if (isUnread && assumed != null) {
-                    verify(assumed);
-                }
-            });
+            startNanos = System.nanoTime();
         }
+        return isDeferred;
     }
 
-    /** Returns whether the state came from the local snapshot. */
-    private synchronized boolean restore(@Nullable SnapshotName assumed) {
-        if (isSuperseded) {
-            return false;
-        }
-        long startNanos = System.nanoTime();
+    synchronized JobResult restoreLocal() {
+        return restoreAtStart(() -> {
+            EntryId kept = local.tryRestore(deferred, () -> isSuperseded);
+            return kept == null ? new JobResult.Missing() : onStarted(kept.index(), "local");
+        });
+    }
+
+    synchronized JobResult restoreIntact() {
+        return restoreAtStart(() -> load(store.findNewest()));
+    }
+
+    synchronized JobResult restoreEarlier() {
+        return restoreAtStart(() -> {
+            LOG.error("falling back to an earlier state and the log: {}", startProblem());
+            return load(store.newestThrough(store.latestIndex()));
+        });
+    }
+
+    private JobResult restoreAtStart(Callable<JobResult> restore) {
         try {
-            EntryId kept = local.tryRestore(assumed, () -> isSuperseded);
-            long index = kept == null ? restorePortable() : kept.index();
-            LOG.info(
-                    "restored the state: index={}, tookMillis={}, source={} snapshot",
-                    index,
-                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
-                    kept == null ? "portable" : "local");
-            outcome.complete(null);
-            return kept != null;
-        } catch (IOException | RuntimeException | Error e) {
+            return isSuperseded ? new JobResult.Skipped() : restore.call();
+        } catch (Exception | Error e) {
             if (isSuperseded) {
                 LOG.info("abandoned the restore, because the leader has sent a newer snapshot");
-            } else if (hasOtherMembers && e instanceof DamagedSnapshotsException) {
-                LOG.warn(
-                        "{}; waiting for another member's snapshot. If none arrives although all members are running,"
-                                + " put back an intact snapshot, or replace this node's disk",
-                        e.getMessage());
-                execution.onUnloaded();
-                outcome.complete(null); // the caller may have yet to start the other members
-            } else if (hasOtherMembers && isReplaceable(e)) {
-                LOG.error("asking the other members for a snapshot: {}", e.getMessage());
-                startFailedNanos = System.nanoTime();
-                startFailure = e;
-                execution.onUnloaded();
-            } else {
-                outcome.completeExceptionally(e);
+                return new JobResult.Skipped();
             }
-            return false;
+            startFailure = e;
+            return RecoveryJobs.failed(e);
         }
     }
 
-    /** Restores the newest intact snapshot, and returns its last index. */
-    private long restorePortable() throws IOException {
-        SnapshotName intact = store.findNewest();
-        while (true) {
-            try {
-                execution.load(intact == null ? null : intact.file(), store.identity(), () -> isSuperseded);
-                return intact == null ? 0 : intact.index();
-            } catch (IOException e) {
-                intact = olderThan(intact, e);
+    /** Null stands for the initial state. */
+    private JobResult load(@Nullable SnapshotName snapshot) throws IOException {
+        try {
+            execution.load(snapshot == null ? null : snapshot.file(), store.identity(), () -> isSuperseded);
+            return onStarted(snapshot == null ? 0 : snapshot.index(), "portable");
+        } catch (IOException e) {
+            if (snapshot != null && e.getCause() instanceof RefusedSnapshotException && mayReplaceRefused()) {
+                store.refuse(snapshot);
             }
+            throw e;
         }
     }
 
-    /** Returns the state before a snapshot that does not restore, which is null for the initial one. Throws if that cannot help. */
-    private @Nullable SnapshotName olderThan(@Nullable SnapshotName refused, IOException failure) throws IOException {
-        if (refused == null || !isReplaceable(failure)) {
-            throw failure;
-        }
-        store.refuse(refused);
-        SnapshotName older = store.newestThrough(refused.index());
-        if (older == null && !hasOtherMembers) { // another member's snapshot would spare a long replay
-            retention.putBack();
-            older = store.newestThrough(refused.index());
-        }
-        if (!execution.feed().continuesFrom(older == null ? 0 : older.index())) {
-            throw failure;
-        }
-        LOG.error("falling back to an earlier state and the log: {}", failure.getMessage());
-        return older;
+    private JobResult onStarted(long index, String kind) {
+        LOG.info(
+                "restored the state: index={}, tookMillis={}, source={} snapshot",
+                index,
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
+                kind);
+        outcome.complete(null);
+        return JobResult.DONE;
     }
 
-    private boolean isReplaceable(Throwable failure) {
-        return failure.getCause() instanceof RefusedSnapshotException && mayReplaceRefused();
+    synchronized void startWithoutState(boolean isDamaged) {
+        if (isSuperseded) {
+            return;
+        }
+        if (isDamaged) {
+            LOG.warn(
+                    "{}; waiting for another member's snapshot. If none arrives although all members are running,"
+                            + " put back an intact snapshot, or replace this node's disk",
+                    startProblem());
+        } else {
+            LOG.error("asking the other members for a snapshot: {}", startProblem());
+        }
+        execution.onUnloaded();
+        if (isDamaged) {
+            outcome.complete(null); // the caller may have yet to start the other members
+        }
+    }
+
+    private String startProblem() {
+        return String.valueOf(Objects.requireNonNull(startFailure).getMessage());
+    }
+
+    void endStart(boolean hasState) {
+        if (hasState) {
+            outcome.complete(null);
+        } else if (!isSuperseded || !execution.isRestoring()) { // otherwise the leader's snapshot ends it
+            outcome.completeExceptionally(Objects.requireNonNull(startFailure));
+        }
+    }
+
+    boolean hasOtherMembers() {
+        return hasOtherMembers;
     }
 
     /** Whether another state may help a build that has refused one. */
     boolean mayReplaceRefused() {
         return !isBuildIncompatible.getAsBoolean();
-    }
-
-    /** Ends a start that has been waiting for another member's snapshot. */
-    void onRebuildAttempted() {
-        Throwable failure = startFailure;
-        if (failure != null && execution.isFit()) {
-            outcome.complete(null);
-        } else if (failure != null && !execution.isLoading() && System.nanoTime() - startFailedNanos > REPAIR_NANOS) {
-            outcome.completeExceptionally(failure);
-        }
     }
 
     /** Stops the node, because the snapshots of all other members are damaged too. */
@@ -279,8 +276,12 @@ public final class SnapshotLoader {
         }
     }
 
-    /** Damage would otherwise go unnoticed until a new member, a backup or a full restore needs the file. */
-    private void verify(SnapshotName unread) {
+    /** Verifies the portable snapshot after a start from the local one. Damage would otherwise go unnoticed until the file is needed. */
+    void verifyUnread() {
+        SnapshotName unread = deferred;
+        if (unread == null) {
+            return;
+        }
         try {
             store.verifyAssumed(unread);
         } catch (FileSystemException e) {
@@ -295,13 +296,20 @@ public final class SnapshotLoader {
         void run(Restore restore) throws IOException;
     }
 
-    /** Lets a running node restore its instances, unless a snapshot from the leader is replacing them. */
-    synchronized void reload(BooleanSupplier isCancelled, Reloading task) throws IOException {
-        if (!isInstalling) {
-            local.distrust("the node's state is being replaced");
-            task.run(new Restore(execution, () -> isInstalling || isCancelled.getAsBoolean()));
-            onRebuildAttempted();
+    /** Counts the snapshots from the leader. */
+    long installations() {
+        return installations.get();
+    }
+
+    /** Lets a running node restore its instances, unless a snapshot from the leader has come since it saw this many {@link #installations}. */
+    synchronized JobResult reload(long seenInstallations, BooleanSupplier isCancelled, Reloading task)
+            throws IOException {
+        if (isInstalling || installations.get() != seenInstallations) {
+            return new JobResult.Skipped();
         }
+        local.distrust("the node's state is being replaced");
+        task.run(new Restore(execution, () -> isInstalling || isCancelled.getAsBoolean()));
+        return JobResult.DONE;
     }
 
     /** Unlike {@link #reload}, it keeps the local snapshot, which may be the last good copy. */
@@ -322,6 +330,7 @@ public final class SnapshotLoader {
         execution.stream().onInstalling();
         replaced.close();
         replaced = DeferredDeletion.of(store.files());
+        installations.incrementAndGet();
         isSuperseded = true;
         isInstalling = true;
         execution.feed().suspend();

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.fault.recovery.JobResult;
 import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
@@ -167,7 +168,7 @@ public final class Snapshots {
             execution.instances().forEach(writers::onFailed);
             writeFailure = new IOException("the last snapshot does not restore");
         }
-        store.refuse(snapshot); // then NodeRebuild asks for the next one
+        store.refuse(snapshot); // then the planner asks for the next one
     }
 
     boolean isBorrowing() {
@@ -276,7 +277,7 @@ public final class Snapshots {
         PeerSnapshots members = isBorrowing ? null : peers;
         isBorrowing = true;
         long index = Math.max(1, Math.max(store.latestIndex(), running.steps().neededIndex()));
-        String source = members == null ? null : members.findSource(index, running::isCancelled);
+        JobResult.Offered source = members == null ? null : members.findSource(index, running::isCancelled);
         if (members == null || source == null) {
             throw new IOException("no instance can write a snapshot, and no member can supply one: "
                     + Objects.toString(writeFailure, "the writer hangs"));
@@ -500,8 +501,8 @@ public final class Snapshots {
         } catch (IOException | RuntimeException | Error e) { // a frozen view runs application code on this thread
             if (running.steps().isUnconfirmed && unconfirmed.incrementAndGet() >= UNCONFIRMED_MAX) {
                 onSettled();
-                onFailed(new Capture.NoMajorityException());
-            } else if (running.steps().hasMissedAppointments) {
+                onFailed(new Confirmation.NoMajorityException());
+            } else if (running.steps().hasFoundNoEntry) {
                 problems.onFailed(SnapshotProblems.OWN, e.getMessage());
                 warning.log(LOG, Level.WARN, "missed", "no snapshot yet, will retry: " + e.getMessage());
                 end(false, need -> false);

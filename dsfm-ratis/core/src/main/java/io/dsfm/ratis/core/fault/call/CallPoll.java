@@ -4,17 +4,14 @@ import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.log.Skips.Skip;
+import io.dsfm.ratis.core.base.member.VoterPoll;
 import io.dsfm.ratis.core.fault.call.CallAnswer.Standing;
 import io.dsfm.ratis.core.fault.call.CallAnswer.Trace;
 import io.dsfm.ratis.core.race.ReleasePolicy;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +38,7 @@ public final class CallPoll {
     }
 
     private static final class Open {
-        private final Map<String, CallAnswer> answers = new HashMap<>();
-        private final Set<String> asked = new HashSet<>();
-        private final Set<String> unreachable = new HashSet<>();
+        private final VoterPoll<CallAnswer> poll = new VoterPoll<>();
         private long proposedNanos;
     }
 
@@ -66,18 +61,8 @@ public final class CallPoll {
     /** Takes a voter's answer, which is null if the request has failed. */
     public void onAnswer(String voter, Skip proposal, @Nullable CallAnswer answer) {
         Open open = proposals.get(proposal);
-        if (open == null) {
-            return;
-        }
-        open.asked.remove(voter);
-        if (answer == null) {
-            open.unreachable.add(voter);
-            open.answers.remove(voter);
-        } else {
-            open.unreachable.remove(voter);
-            if (answer.decisionIndex() >= decisionIndex) {
-                open.answers.put(voter, answer);
-            }
+        if (open != null) {
+            open.poll.onEnded(voter, answer);
         }
     }
 
@@ -90,17 +75,17 @@ public final class CallPoll {
                 .min(Comparator.comparingLong(Skip::position))
                 .ifPresent(first -> effects.decide(Input.Decision.of(first)));
         proposals.forEach((proposal, open) -> {
-            for (String voter : voters) {
-                if (open.asked.add(voter)) {
-                    effects.ask(voter, proposal);
-                }
+            for (String voter : open.poll.begin(voters)) {
+                effects.ask(voter, proposal);
             }
         });
     }
 
     private boolean isDue(Skip proposal, Open open, List<String> voters) {
-        List<CallAnswer> answers =
-                voters.stream().map(open.answers::get).filter(Objects::nonNull).toList();
+        List<CallAnswer> answers = voters.stream()
+                .map(open.poll.replies()::get)
+                .filter(answer -> answer != null && answer.decisionIndex() >= decisionIndex)
+                .toList();
         long stuck = count(answers, Standing.STUCK);
         if (stuck == 0 || 2 * answers.size() <= voters.size() || mayHaveResult(answers, voters.size())) {
             return false;
@@ -113,7 +98,7 @@ public final class CallPoll {
         }
         long silent = voters.size()
                 - answers.size()
-                - voters.stream().filter(open.unreachable::contains).count();
+                - voters.stream().filter(open.poll::hasFailed).count();
         boolean hasWaited = answers.stream().anyMatch(CallAnswer::hasWaited);
         boolean isAnyRunning = count(answers, Standing.RUNNING) > 0;
         if (!hasWaited && (isAnyRunning || silent > 0)) {

@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance's way from trusted through quarantined to rebuilt, and what it needs for its next step.
+ * An instance's way from trusted through quarantined to rebuilt. The {@link RecoveryPlanner} decides when it is rebuilt.
  *
  * <pre>
  * from               event                                        to
- * TRUSTED            stalls, or is left behind                    LAGGING
+ * TRUSTED, OFFERED   stalls, or is left behind                    LAGGING
  * TRUSTED, OFFERED   diverges, or its state cannot be kept        QUARANTINED
  * LAGGING            its call ends                                REBUILDING, with its own state
  * LAGGING            the group cannot wait for its call           QUARANTINED
@@ -20,9 +20,12 @@ import org.jspecify.annotations.Nullable;
  * STOPPED            restores a state from after its fault        REBUILDING
  * REBUILDING         catches up, or is needed for results         OFFERED
  * OFFERED            its outputs match the results                TRUSTED
- * any                the whole node restores a state              RESTORING
- * RESTORING          that ends                                    TRUSTED, or STOPPED if it failed or was late
+ * any                the whole node starts to restore a state     RESTORING
+ * any, restored      the node continues from that state           TRUSTED
+ * any                the node continues without it                STOPPED
  * </pre>
+ *
+ * <p>An event in any other state has been overtaken by another thread's, and changes nothing.
  *
  * <p>Only this class says whether an instance is trusted. The arbiter reports its findings here, and learns of the instance's own
  * events in the order of its outcomes. Which outcomes it {@linkplain io.dsfm.ratis.core.race.Arbiter#isCounted counts} follows from that.
@@ -47,45 +50,34 @@ public final class InstanceLife {
         RESTORING
     }
 
-    /** What the node must do for a stopped instance. */
-    public enum Need {
-        /** It is not stopped. */
-        NOTHING,
-        /** It contradicts a checkpoint, and the arbiter has yet to see why. */
-        VERDICT,
-        /** The group's version of the application must be installed. */
-        VERSION,
-        /** A replay would meet its fault again, so it needs another instance's state from after that. */
-        LATER_STATE,
-        /** The node's newest state will do. */
-        RESTORE,
-        /** Like {@link #RESTORE}, but the variant has failed outside an input, and may keep doing so. */
-        RETRY
-    }
+    /**
+     * The instance at one moment.
+     *
+     * @param required applies only while it is stopped
+     * @param failures see {@link #onFailed}
+     */
+    public record Status(State state, RequiredState required, int failures, boolean hasDisagreed) {}
 
-    /** A value of {@code unsoundThrough}: the instance's outputs were not wrong, so any snapshot will do. */
-    public static final long SOUND = -1;
-
-    /** A value of {@code unsoundThrough}: see {@link Need#VERSION}. */
-    public static final long WITHOUT_VERSION = Long.MAX_VALUE;
-
-    /** A value of {@code unsoundThrough}: see {@link Need#VERDICT}. */
-    public static final long DISSENTING = Long.MAX_VALUE - 1;
-
-    private static final long NOT_ASKED = -2;
+    /** Stands for an index when no entry was being executed. */
+    public static final long NO_ENTRY = -1;
 
     private volatile State state = State.TRUSTED;
 
-    /** While stopped, the instance needs a healthy instance's snapshot at or above this index. */
-    private volatile long unsoundThrough;
+    private RequiredState required = RequiredState.ANY;
 
     private volatile long rebuilds;
 
-    /** The value of {@code unsoundThrough} for which a snapshot was found, or {@link #NOT_ASKED}. */
-    private long rebuildAskedFor = NOT_ASKED;
+    /** The requirement for which a state was found, or null. */
+    private @Nullable RequiredState allowed;
 
     /** Whether the quarantine is for a reason other than wrong outputs. */
-    private boolean isSound;
+    private boolean hadRightOutputs;
+
+    /** Whether it has read the state from which the node is about to continue. */
+    private boolean isRestored;
+
+    /** The entry that was being executed when the host process was last lost. */
+    private long lostAtIndex = NO_ENTRY;
 
     /** Why the arbiter has distrusted the current state, or null. */
     private @Nullable QuarantineReason reason;
@@ -122,8 +114,8 @@ public final class InstanceLife {
     /** Whether the instance has shown no fault of its own, so that it may vote again without another's state. */
     public synchronized boolean mayBeRight() {
         return switch (state) {
-            case QUARANTINED -> isSound;
-            case STOPPED -> unsoundThrough == SOUND && failures == 0;
+            case QUARANTINED -> hadRightOutputs;
+            case STOPPED -> required.equals(RequiredState.ANY) && failures == 0;
             default -> true;
         };
     }
@@ -149,25 +141,8 @@ public final class InstanceLife {
         return behind > trusted;
     }
 
-    /** {@code snapshotIndex} is that of the node's newest usable state: -1 for the initial one, and less if there is none. */
-    public synchronized Need need(long snapshotIndex) {
-        if (state != State.STOPPED) {
-            return Need.NOTHING;
-        }
-        if (unsoundThrough == DISSENTING) {
-            return Need.VERDICT;
-        }
-        if (unsoundThrough == WITHOUT_VERSION) {
-            return Need.VERSION;
-        }
-        if (snapshotIndex < unsoundThrough) {
-            return Need.LATER_STATE;
-        }
-        return failures > 0 ? Need.RETRY : Need.RESTORE;
-    }
-
-    public long unsoundThrough() {
-        return unsoundThrough;
+    public synchronized Status status() {
+        return new Status(state, required, failures, hasDisagreed());
     }
 
     /** Returns how often its state has been replaced. It grows before the instance can be trusted again. */
@@ -190,11 +165,11 @@ public final class InstanceLife {
     }
 
     public synchronized boolean isDissenting() {
-        return state == State.STOPPED && unsoundThrough == DISSENTING;
+        return state == State.STOPPED && required.equals(RequiredState.UNDECIDED);
     }
 
     public synchronized boolean isFoundWrong() {
-        return state == State.QUARANTINED && !isSound;
+        return state == State.QUARANTINED && !hadRightOutputs;
     }
 
     /** Whether its thread must be abandoned in the current call. */
@@ -209,7 +184,7 @@ public final class InstanceLife {
      */
     public synchronized boolean onDistrusted(QuarantineReason cause) {
         reason = cause;
-        isSound = cause == QuarantineReason.SKIPPED;
+        hadRightOutputs = cause == QuarantineReason.SKIPPED;
         if (state != State.TRUSTED && state != State.OFFERED) {
             return false;
         }
@@ -221,7 +196,7 @@ public final class InstanceLife {
     /** A lagging instance has finished its entry. It keeps its state if that entry is in the committed log. */
     public synchronized void onLagEnded(boolean isInLog) {
         if (state == State.LAGGING) {
-            unsoundThrough = SOUND;
+            required = RequiredState.ANY;
             state = isInLog ? State.REBUILDING : State.STOPPED;
         }
     }
@@ -236,16 +211,26 @@ public final class InstanceLife {
 
     private synchronized void stopIfQuarantined(long lastIndex) {
         if (state == State.QUARANTINED) {
-            stop(isSound ? SOUND : lastIndex);
+            stop(hadRightOutputs ? RequiredState.ANY : RequiredState.including(lastIndex));
         }
     }
 
     /** Stops the instance after its own failure, and returns whether the arbiter must be told. */
-    public synchronized boolean stop(long unsoundThroughIndex) {
+    public synchronized boolean stop(RequiredState next) {
         boolean wasCounted = state != State.REBUILDING;
-        unsoundThrough = unsoundThroughIndex;
+        required = next;
         state = State.STOPPED;
         return wasCounted;
+    }
+
+    /**
+     * The host process is lost, and this returns whether the entry that it was executing is to blame. An entry is if the process was lost
+     * in it before, or has stalled in it.
+     */
+    public synchronized boolean onProcessLost(long atIndex) {
+        boolean isEntryToBlame = atIndex != NO_ENTRY && (atIndex == lostAtIndex || reason == QuarantineReason.STALLED);
+        lostAtIndex = atIndex;
+        return isEntryToBlame;
     }
 
     /** The variant has failed outside an input, for example in a restore or a rollback. */
@@ -254,52 +239,60 @@ public final class InstanceLife {
     }
 
     /** Sets the snapshot that a stopped instance needs after it has contradicted a checkpoint. */
-    public synchronized void onContradicted(long unsoundThroughIndex) {
-        reason = unsoundThroughIndex == SOUND ? null : QuarantineReason.DISAGREED;
-        unsoundThrough = unsoundThroughIndex;
+    public synchronized void onContradicted(RequiredState next) {
+        if (state == State.STOPPED) {
+            reason = next.equals(RequiredState.ANY) ? null : QuarantineReason.DISAGREED;
+            required = next;
+        }
     }
 
     /** The node now has the state after the last released result, so the instance need not get past its fault itself. */
     public synchronized void onReleasedState() {
         if (state == State.LAGGING || state == State.QUARANTINED) {
-            isSound = true;
+            hadRightOutputs = true;
             reason = QuarantineReason.ABANDONED;
             state = State.QUARANTINED;
-        } else if (need(SOUND) == Need.LATER_STATE) {
-            unsoundThrough = SOUND;
+        } else if (state == State.STOPPED && required.kind() == RequiredState.Kind.AFTER_FAULT) {
+            required = RequiredState.ANY;
         }
     }
 
-    /** Records that a suitable snapshot exists for this value of {@code unsoundThrough}. */
-    public synchronized void allowRebuild(long neededIndex) {
-        rebuildAskedFor = neededIndex;
+    /** Records that a suitable snapshot exists for this requirement. */
+    public synchronized void allowRebuild(RequiredState met) {
+        allowed = met;
     }
 
     /** Whether a snapshot was found for the stopped instance. */
     public synchronized boolean canRebuild() {
-        return rebuildAskedFor == unsoundThrough;
+        return required.equals(allowed);
     }
 
     /** Consumes the permission to rebuild. If the attempt fails, a snapshot must be found again. */
     public synchronized void onRebuildTried() {
-        rebuildAskedFor = NOT_ASKED;
+        allowed = null;
     }
 
     public synchronized void onRebuilding() {
         onStateReplaced();
         failures = 0;
-        state = State.REBUILDING;
+        if (state == State.STOPPED) {
+            state = State.REBUILDING;
+        }
     }
 
     private synchronized void onStateReplaced() {
-        rebuildAskedFor = NOT_ASKED;
+        allowed = null;
         reason = null;
         rebuilds++;
     }
 
-    /** Records that the instance has caught up and queues outcomes again. */
-    public synchronized void offer() {
+    /** The instance has caught up. Returns whether it may queue outcomes again. */
+    public synchronized boolean tryOffer() {
+        if (state != State.REBUILDING) {
+            return false;
+        }
         state = State.OFFERED;
+        return true;
     }
 
     /** Accepts the offered state. */
@@ -310,15 +303,16 @@ public final class InstanceLife {
     }
 
     /** Rejects the offered state. */
-    public synchronized void retry(boolean isStillSound) {
+    public synchronized void retry(boolean isStillRight) {
         if (state == State.OFFERED) {
-            isSound = isStillSound;
+            hadRightOutputs = isStillRight;
             state = State.QUARANTINED;
         }
     }
 
     /** Withholds trust until {@link #onRestored} or {@link #onUnrestored}. The instance must be paused. */
     public synchronized void onRestoring() {
+        isRestored = false;
         state = State.RESTORING;
     }
 
@@ -328,7 +322,16 @@ public final class InstanceLife {
         onRestoring();
     }
 
+    /** The paused instance has read the node's state. Its own trust does not change until {@link #onRestored}. */
+    public synchronized void onStateRead() {
+        isRestored = true;
+    }
+
     public synchronized void onRestored() {
+        if (!isRestored) {
+            throw new IllegalStateException("an instance cannot be trusted without the node's state: state=" + state);
+        }
+        isRestored = false;
         reason = null;
         failures = 0;
         state = State.TRUSTED;
@@ -336,7 +339,8 @@ public final class InstanceLife {
 
     /** Stops the instance for a rebuild because it was not restored with the others. */
     public synchronized void onUnrestored() {
-        rebuildAskedFor = NOT_ASKED;
-        stop(SOUND);
+        isRestored = false;
+        allowed = null;
+        stop(RequiredState.ANY);
     }
 }

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.core.fault.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.core.fault.recovery.InstanceLife.Need;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import org.junit.jupiter.api.Test;
@@ -15,54 +15,57 @@ final class InstanceLifeTest {
 
     private final InstanceLife life = new InstanceLife();
 
-    /** The need is that with a snapshot from before the fault. */
     @ParameterizedTest
     @CsvSource({
-        "pause, TRUSTED, NOTHING, true",
-        "stall pause, LAGGING, NOTHING, true",
-        "stall finish, REBUILDING, NOTHING, true",
-        "stall finishTruncated, STOPPED, RESTORE, true",
-        "stall releasedState finish, QUARANTINED, NOTHING, true",
-        "stall releasedState pause, STOPPED, RESTORE, true",
-        "leaveBehind finish, REBUILDING, NOTHING, true",
-        "disagree, QUARANTINED, NOTHING, false",
-        "disagree pause, STOPPED, LATER_STATE, false",
-        "skip pause, STOPPED, RESTORE, true",
-        "throw stall, STOPPED, LATER_STATE, false",
-        "throw releasedState, STOPPED, RESTORE, true",
-        "releasedState, TRUSTED, NOTHING, true",
-        "lackVersion releasedState, STOPPED, VERSION, false",
-        "dissent releasedState, STOPPED, VERDICT, false",
-        "dissent lose, STOPPED, LATER_STATE, false",
-        "dissent void, STOPPED, RESTORE, true",
-        "throw rebuild offer, OFFERED, NOTHING, true",
-        "throw rebuild offer readmit, TRUSTED, NOTHING, true",
-        "throw rebuild offer disagree readmit, QUARANTINED, NOTHING, false",
-        "throw rebuild offer rejectWrong pause, STOPPED, LATER_STATE, false",
-        "throw rebuild offer rejectAhead pause, STOPPED, RESTORE, true",
-        "throw rebuild offer throw rejectAhead, STOPPED, LATER_STATE, false",
-        "throw reload disagree, RESTORING, NOTHING, true",
-        "throw reload restored, TRUSTED, NOTHING, true",
-        "throw reload unrestored, STOPPED, RESTORE, true",
-        "reload fail unrestored, STOPPED, RETRY, false",
-        "reload fail unrestored rebuild offer skip pause, STOPPED, RESTORE, true"
+        "pause, TRUSTED, , true",
+        "stall pause, LAGGING, , true",
+        "stall finish, REBUILDING, , true",
+        "stall finishTruncated, STOPPED, ANY, true",
+        "stall releasedState finish, QUARANTINED, , true",
+        "stall releasedState pause, STOPPED, ANY, true",
+        "leaveBehind finish, REBUILDING, , true",
+        "disagree, QUARANTINED, , false",
+        "disagree pause, STOPPED, AFTER_FAULT, false",
+        "skip pause, STOPPED, ANY, true",
+        "throw stall, STOPPED, AFTER_FAULT, false",
+        "throw releasedState, STOPPED, ANY, true",
+        "releasedState, TRUSTED, , true",
+        "lackVersion releasedState, STOPPED, OTHER_VERSION, false",
+        "dissent releasedState, STOPPED, UNDECIDED, false",
+        "dissent lose, STOPPED, AFTER_FAULT, false",
+        "dissent void, STOPPED, ANY, true",
+        "throw rebuild offer, OFFERED, , true",
+        "throw rebuild offer readmit, TRUSTED, , true",
+        "throw rebuild offer disagree readmit, QUARANTINED, , false",
+        "throw rebuild offer rejectWrong pause, STOPPED, AFTER_FAULT, false",
+        "throw rebuild offer rejectAhead pause, STOPPED, ANY, true",
+        "throw rebuild offer throw rejectAhead, STOPPED, AFTER_FAULT, false",
+        "throw reload rebuild, RESTORING, , true",
+        "throw rebuild reload offer readmit, RESTORING, , true",
+        "throw rebuild unrestored offer, STOPPED, ANY, true",
+        "throw reload disagree, RESTORING, , true",
+        "throw reload read restored, TRUSTED, , true",
+        "throw reload unrestored, STOPPED, ANY, true",
+        "reload fail unrestored, STOPPED, ANY, false",
+        "reload fail unrestored rebuild offer skip pause, STOPPED, ANY, true"
     })
-    void eventsLeadToAStateAndANeed(String events, State state, Need need, boolean mayBeRight) {
+    void eventsLeadToAStateAndARequirement(
+            String events, State state, RequiredState.Kind required, boolean mayBeRight) {
         after(events);
 
         assertThat(life.state()).isEqualTo(state);
-        assertThat(life.need(FAULT_INDEX - 1)).isEqualTo(need);
+        assertThat(state == State.STOPPED ? life.status().required().kind() : null)
+                .isEqualTo(required);
         assertThat(life.mayBeRight()).isEqualTo(mayBeRight);
     }
 
     @Test
     void aSnapshotOfTheFaultyEntryAllowsOneAttempt() {
         after("throw");
-        assertThat(life.need(FAULT_INDEX)).isEqualTo(Need.RESTORE);
 
-        life.allowRebuild(FAULT_INDEX - 1);
+        life.allowRebuild(RequiredState.including(FAULT_INDEX - 1));
         assertThat(life.canRebuild()).isFalse();
-        life.allowRebuild(FAULT_INDEX);
+        life.allowRebuild(RequiredState.including(FAULT_INDEX));
         assertThat(life.canRebuild()).isTrue();
         life.onRebuildTried();
         assertThat(life.canRebuild()).isFalse();
@@ -91,10 +94,17 @@ final class InstanceLifeTest {
     @Test
     void theArbiterIsToldOfAFailureOnlyAfterTheOffer() {
         after("throw rebuild");
-        assertThat(life.stop(FAULT_INDEX)).isFalse();
+        assertThat(life.stop(RequiredState.including(FAULT_INDEX))).isFalse();
 
         after("rebuild offer");
-        assertThat(life.stop(FAULT_INDEX)).isTrue();
+        assertThat(life.stop(RequiredState.including(FAULT_INDEX))).isTrue();
+    }
+
+    @Test
+    void anInstanceThatHasNotReadTheNodesStateCannotBeTrustedWithIt() {
+        after("throw reload");
+
+        assertThatThrownBy(life::onRestored).hasMessageContaining("without the node's state");
     }
 
     private void after(String events) {
@@ -107,19 +117,20 @@ final class InstanceLifeTest {
                 case "skip" -> life.onDistrusted(QuarantineReason.SKIPPED);
                 case "finish" -> life.onLagEnded(true);
                 case "finishTruncated" -> life.onLagEnded(false);
-                case "throw" -> life.stop(FAULT_INDEX);
-                case "lackVersion" -> life.stop(InstanceLife.WITHOUT_VERSION);
-                case "dissent" -> life.stop(InstanceLife.DISSENTING);
-                case "lose" -> life.onContradicted(FAULT_INDEX);
-                case "void" -> life.onContradicted(InstanceLife.SOUND);
+                case "throw" -> life.stop(RequiredState.including(FAULT_INDEX));
+                case "lackVersion" -> life.stop(RequiredState.OTHER_VERSION);
+                case "dissent" -> life.stop(RequiredState.UNDECIDED);
+                case "lose" -> life.onContradicted(RequiredState.including(FAULT_INDEX));
+                case "void" -> life.onContradicted(RequiredState.ANY);
                 case "fail" -> life.onFailed();
                 case "releasedState" -> life.onReleasedState();
                 case "rebuild" -> life.onRebuilding();
-                case "offer" -> life.offer();
+                case "offer" -> life.tryOffer();
                 case "readmit" -> life.readmit();
                 case "rejectWrong" -> life.retry(false);
                 case "rejectAhead" -> life.retry(true);
                 case "reload" -> life.onReloading();
+                case "read" -> life.onStateRead();
                 case "restored" -> life.onRestored();
                 case "unrestored" -> life.onUnrestored();
                 default -> throw new IllegalArgumentException("unknown event: " + event);

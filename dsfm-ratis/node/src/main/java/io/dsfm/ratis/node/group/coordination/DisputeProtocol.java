@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.base.log.DecisionKind;
 import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.member.VoterPoll;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.core.fault.dispute.DisputeJudge;
 import io.dsfm.ratis.core.fault.dispute.DisputeJudge.Report;
@@ -22,12 +23,13 @@ import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,8 +61,8 @@ public final class DisputeProtocol {
     private final ReleaseAgent release;
     private final long toleranceNanos;
     private final RateLimitedWarning warning = new RateLimitedWarning();
-    /** The nodes that have a request in flight, possibly including this one. */
-    private final Set<String> asked = ConcurrentHashMap.newKeySet();
+    /** The leaders to which a dissent is on its way. */
+    private final Set<String> told = ConcurrentHashMap.newKeySet();
     /** The terms in which this process has led. */
     private final Set<Long> ledTerms = ConcurrentHashMap.newKeySet();
 
@@ -73,7 +75,7 @@ public final class DisputeProtocol {
     private volatile boolean hasVerdict;
 
     /** Replaced with the judge, so that late replies are ignored. */
-    private Map<String, Report> reports = new ConcurrentHashMap<>();
+    private VoterPoll<Report> reports = new VoterPoll<>();
 
     private @Nullable DisputeJudge judge;
     private long judgedTerm;
@@ -137,9 +139,9 @@ public final class DisputeProtocol {
         }
         if (isEarlierVersion(leader)) {
             followEarlierVersion(term, hasDissent);
-        } else if (hasDissent && asked.add(leader)) {
+        } else if (hasDissent && told.add(leader)) {
             PeerRequests.ask(network, leader, Peer.Request.newBuilder().setDissent(Peer.Empty.getDefaultInstance()))
-                    .whenComplete((reply, failure) -> asked.remove(leader));
+                    .whenComplete((reply, failure) -> told.remove(leader));
         }
     }
 
@@ -178,9 +180,9 @@ public final class DisputeProtocol {
                     toleranceNanos,
                     nowNanos);
             judgedTerm = term;
-            reports = new ConcurrentHashMap<>();
+            reports = new VoterPoll<>();
         }
-        Map<String, Report> current = new HashMap<>(reports);
+        Map<String, Report> current = reports.replies();
         current.values().removeIf(report -> report.stance().decisionIndex() < decisions.lastIndex());
 
         Report own = current.get(self);
@@ -195,8 +197,9 @@ public final class DisputeProtocol {
         long decisionIndex = own == null ? -1 : own.stance().decisionIndex();
         Poll poll = new Poll(
                 term, decisionIndex, judge.upheldSequence(), disputed == null ? EntryId.NONE : disputed.entry(), hold);
-        poll(self, poll);
-        leadership.members().others(self).forEach(node -> poll(node, poll));
+        List<String> members = Stream.concat(Stream.of(self), leadership.members().others(self).stream())
+                .toList();
+        var unused = Polls.ask(reports, members, node -> node.equals(self) ? onPoll(poll) : ask(node, poll));
         if (action.isDone()) {
             act(judge, hold);
         }
@@ -234,29 +237,17 @@ public final class DisputeProtocol {
         });
     }
 
-    private void poll(String node, Poll poll) {
-        if (!asked.add(node)) {
-            return;
-        }
-        Map<String, Report> into = reports;
-        CompletableFuture<Report> reply = node.equals(self)
-                ? onPoll(poll)
-                : PeerRequests.ask(network, node, Peer.Request.newBuilder().setDisputePoll(poll.encode()))
-                        .thenApply(message -> DisputeMessages.decode(message.getDisputeReport()));
-        reply.whenComplete((report, failure) -> {
-            if (failure == null) {
-                into.put(node, report);
-            } else if (PeerException.isUnsupported(failure)) {
-                into.put(node, Report.UNABLE);
-            } else {
-                into.remove(node);
-            }
-            asked.remove(node);
-            if (failure == null && !node.equals(self)) {
-                release.onComputed(
-                        node, report.stance().decided()); // its own message may be lost, or its policy may differ
-            }
-        });
+    private CompletableFuture<Report> ask(String node, Poll poll) {
+        return PeerRequests.ask(network, node, Peer.Request.newBuilder().setDisputePoll(poll.encode()))
+                .thenApply(message -> {
+                    Report report = DisputeMessages.decode(message.getDisputeReport());
+                    // Its own message may be lost, or its policy may differ.
+                    release.onComputed(node, report.stance().decided());
+                    return report;
+                })
+                .exceptionallyCompose(failure -> PeerException.isUnsupported(failure)
+                        ? CompletableFuture.completedFuture(Report.UNABLE)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     public void onDissent() {

@@ -9,7 +9,7 @@ import io.dsfm.ratis.proto.Peer.StatePoll.Purpose;
 import java.util.List;
 
 /** The values of the {@link StateProtocol}, and their form in {@code peer.proto}. */
-final class StateMessages {
+public final class StateMessages {
     private StateMessages() {}
 
     record Request(Purpose purpose, StatePoint point, Effort effort) {
@@ -39,7 +39,7 @@ final class StateMessages {
     }
 
     /** A node's votes. None of its instances was past {@code lastIndex} when the request took effect. */
-    record Reply(long lastIndex, long executedIndex, List<StateVote> votes, boolean isForecast) {
+    public record Reply(long lastIndex, long executedIndex, List<StateVote> votes, boolean isForecast) {
         /** Stands for a node of an earlier version, which has no say. */
         static final Reply UNABLE = new Reply(0, 0, List.of(), false);
 

@@ -1,18 +1,21 @@
 package io.dsfm.ratis.node.group.state;
 
+import io.dsfm.ratis.core.base.member.VoterPoll;
 import io.dsfm.ratis.core.base.replica.StatePoint;
 import io.dsfm.ratis.core.fault.dispute.StateCount;
 import io.dsfm.ratis.core.fault.dispute.StateVote;
+import io.dsfm.ratis.node.group.coordination.Polls;
 import io.dsfm.ratis.node.group.state.StateMessages.Reply;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Collects the votes of this node and of the voters on one {@link StatePoint}.
@@ -28,46 +31,34 @@ public final class StatePoll {
     private final List<String> voters;
     private final Function<String, CompletableFuture<Reply>> ask;
     private final long startNanos = System.nanoTime();
-    private final Map<String, List<StateVote>> votes = new ConcurrentHashMap<>();
-
-    /** By node: how far it has executed on its way to the point. */
-    private final Map<String, Long> executed = new ConcurrentHashMap<>();
-
-    /** The nodes that may still add a vote. */
-    private final Set<String> awaited = ConcurrentHashMap.newKeySet();
-
-    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+    private final VoterPoll<Reply> poll = new VoterPoll<>();
 
     StatePoll(StatePoint point, String self, List<String> voters, Function<String, CompletableFuture<Reply>> ask) {
         this.point = point;
         this.self = self;
         this.voters = voters;
         this.ask = ask;
-        awaited.addAll(voters);
-        awaited.add(self);
     }
 
     /** Asks the nodes whose votes are incomplete. */
-    void advance() {
-        for (String node : awaited) {
-            if (inFlight.add(node)) {
-                ask.apply(node).whenComplete((reply, failure) -> {
-                    if (failure == null) {
-                        votes.put(node, reply.votes());
-                        executed.merge(node, Math.min(reply.executedIndex(), point.index()), Math::max);
-                    }
-                    if (failure != null || !reply.votes().contains(StateVote.PENDING)) {
-                        awaited.remove(node);
-                    }
-                    inFlight.remove(node);
-                });
-            }
-        }
+    public void advance() {
+        var unused = Polls.ask(poll, awaited(), ask);
+    }
+
+    /** Returns the nodes that may still add a vote. */
+    private List<String> awaited() {
+        Map<String, Reply> replies = poll.lastReplies();
+        return Stream.concat(Stream.of(self), voters.stream())
+                .filter(node -> !poll.hasFailed(node))
+                .filter(node ->
+                        !replies.containsKey(node) || replies.get(node).votes().contains(StateVote.PENDING))
+                .toList();
     }
 
     /** Whether this node's instances have answered, and waiting for other nodes is needless or has taken too long. */
     public boolean isComplete() {
-        return (!awaited.contains(self) || isOverdue() && count().hasMajority())
+        List<String> awaited = awaited();
+        return (!awaited.contains(self) || (isOverdue() && count().hasMajority()))
                 && (awaited.isEmpty() || count().hasMajority() || isOverdue());
     }
 
@@ -86,28 +77,35 @@ public final class StatePoll {
     }
 
     /** Whether any node may still add a vote. */
-    boolean isOpen() {
-        return !awaited.isEmpty();
+    public boolean isOpen() {
+        return !awaited().isEmpty();
     }
 
     /** Returns a number that grows while a node is catching up to the point. */
-    long steps() {
-        return executed.values().stream().mapToLong(Long::longValue).sum();
+    public long steps() {
+        return poll.lastReplies().values().stream()
+                .mapToLong(reply -> Math.min(reply.executedIndex(), point.index()))
+                .sum();
     }
 
-    OptionalLong confirmed(boolean ignoresAbsent) {
-        boolean hasWaited = awaited.isEmpty() || isOverdue(); // read before the votes
+    public OptionalLong confirmed(boolean ignoresAbsent) {
+        boolean hasWaited = !isOpen() || isOverdue(); // read before the votes
         return hasWaited || count().hasMajority()
                 ? StateCount.confirmed(reported(), voters.size(), ignoresAbsent)
                 : OptionalLong.empty();
     }
 
     private List<List<StateVote>> reported() {
-        return voters.stream().filter(votes::containsKey).map(this::votesOf).toList();
+        Map<String, Reply> replies = poll.lastReplies();
+        return voters.stream()
+                .map(replies::get)
+                .filter(Objects::nonNull)
+                .map(Reply::votes)
+                .toList();
     }
 
     StateCount count() {
-        boolean hasWaited = awaited.isEmpty() || isOverdue(); // read before the votes
+        boolean hasWaited = !isOpen() || isOverdue(); // read before the votes
         List<List<StateVote>> reported = reported();
         StateCount all = StateCount.of(reported, voters.size());
         return hasWaited && all.winsMostVoters(reported, voters.size())
@@ -116,16 +114,17 @@ public final class StatePoll {
     }
 
     /** Returns the different states, including those of this node if it is no voter. */
-    Set<Long> digests() {
-        return votes.values().stream()
-                .flatMap(List::stream)
+    public Set<Long> digests() {
+        return poll.lastReplies().values().stream()
+                .flatMap(reply -> reply.votes().stream())
                 .filter(StateVote::isCast)
                 .map(StateVote::digest)
                 .collect(Collectors.toSet());
     }
 
     List<StateVote> votesOf(String node) {
-        return votes.getOrDefault(node, List.of());
+        Reply reply = poll.lastReplies().get(node);
+        return reply == null ? List.of() : reply.votes();
     }
 
     StatePoint point() {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.group.state;
 
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.StatePoint;
 import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.core.race.DisputePolicy;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +40,7 @@ public final class StateProtocol {
     private final StateJudge judge;
 
     /** Whether the last snapshot lacked votes, so that the next one needs the leader's too. */
-    volatile boolean needsAllVoters;
+    private volatile boolean needsAllVoters;
 
     /** The polls of snapshots, which continue while the file is being written. */
     private final Queue<StatePoll> polls = new ConcurrentLinkedQueue<>();
@@ -57,14 +60,39 @@ public final class StateProtocol {
         judge.tick(System.nanoTime());
     }
 
-    /**
-     * Prepares the confirmation of a snapshot that {@code writer} will capture.
-     *
-     * @param followsSettlement whether an operator has settled a dispute since the last snapshot
-     */
-    public Confirmation confirm(Instance writer, boolean followsSettlement) {
-        boolean ignoresAbsent = followsSettlement || leadership.rules().dispute() == DisputePolicy.TRUST_EARLIEST;
-        return new Confirmation(this, self, leadership.members().voters(), writer, ignoresAbsent);
+    public List<String> voters() {
+        return leadership.members().voters();
+    }
+
+    /** Whether the leader's state stands without a full count. */
+    public boolean trustsLeader() {
+        return leadership.rules().dispute() == DisputePolicy.TRUST_EARLIEST;
+    }
+
+    public boolean needsAllVoters() {
+        return needsAllVoters;
+    }
+
+    public void needsAllVoters(boolean needs) {
+        needsAllVoters = needs;
+    }
+
+    /** Has this node's instances take a digest after the first entry from {@code index} on, and returns the request that asks the same of a voter. */
+    public Function<String, CompletableFuture<Reply>> watch(long index, Effort effort, Instance writer) {
+        Request request = at(index, Purpose.WATCH, effort);
+        Reply own = watch(self, request, writer);
+        return voter -> voter.equals(self) ? CompletableFuture.completedFuture(own) : ask(voter, request);
+    }
+
+    /** Withdraws the last {@link #watch}. */
+    public void unwatch(List<String> voters, Effort effort) {
+        Stream.concat(Stream.of(self), voters.stream()).distinct().forEach(node -> {
+            var unused = ask(node, at(0, Purpose.UNWATCH, effort));
+        });
+    }
+
+    private static Request at(long index, Purpose purpose, Effort effort) {
+        return new Request(purpose, new StatePoint(new EntryId(0, index), 0, 0, 0, 0, false), effort);
     }
 
     /** Compares a state that stays with its instance. Only the voters that have not passed it take part. */
@@ -72,7 +100,7 @@ public final class StateProtocol {
         return compare(point, Effort.NOBODY);
     }
 
-    StatePoll compare(StatePoint point, Effort effort) {
+    public StatePoll compare(StatePoint point, Effort effort) {
         StatePoll poll = poll(new Request(Purpose.SNAPSHOT, point, effort));
         polls.add(poll);
         return poll;
@@ -85,7 +113,7 @@ public final class StateProtocol {
         return poll;
     }
 
-    CompletableFuture<Reply> ask(String node, Request request) {
+    private CompletableFuture<Reply> ask(String node, Request request) {
         if (node.equals(self)) {
             return CompletableFuture.completedFuture(answer(self, request));
         }
@@ -104,7 +132,7 @@ public final class StateProtocol {
         StatePoint point = request.point();
         switch (request.purpose()) {
             case WATCH -> {
-                return appoint(from, request, null);
+                return watch(from, request, null);
             }
             case UNWATCH -> execution.instances().forEach(instance -> instance.samples.cancel(from));
             case SNAPSHOT, DISPUTE -> {
@@ -125,8 +153,8 @@ public final class StateProtocol {
         return new Reply(lastIndex, execution.leastAdvanced().progress().index(), votes, isForecast);
     }
 
-    /** The snapshot's writer needs no appointment, because it takes the digest anyway. */
-    Reply appoint(String from, Request request, @Nullable Instance writer) {
+    /** The snapshot's writer need not watch for the entry, because it takes the digest anyway. */
+    private Reply watch(String from, Request request, @Nullable Instance writer) {
         // A digest at a later entry would be wasted.
         long index = execution.feed().lastIndex() > request.point().index()
                 ? Long.MAX_VALUE
@@ -137,7 +165,7 @@ public final class StateProtocol {
                     && instance.isTrusted()
                     && instance.faults().current() == null) {
                 boolean willVote =
-                        instance.equals(writer) || instance.samples.tryAppoint(from, index, isWorthPause(request));
+                        instance.equals(writer) || instance.samples.tryWatch(from, index, isWorthPause(request));
                 votes.set(instance.ordinal(), willVote ? StateVote.PENDING : StateVote.MISSING);
                 instance.signal();
             }

@@ -1,12 +1,10 @@
-package io.dsfm.ratis.node.snapshot;
-
-import java.util.concurrent.TimeUnit;
+package io.dsfm.ratis.core.fault.recovery;
 
 /** Spaces out attempts that cost a snapshot. The first is immediate, and so is one after a quiet period. Not thread-safe. */
-public final class RebuildBackoff {
+public final class Backoff {
 
-    static final long DELAY_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
-    static final long DELAY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+    static final long DELAY_NANOS_MIN = 1_000_000_000L;
+    static final long DELAY_NANOS_MAX = 600 * DELAY_NANOS_MIN;
 
     private long delayNanos;
     private long endedNanos;
@@ -21,7 +19,7 @@ public final class RebuildBackoff {
         endedNanos = endNanos;
     }
 
-    void reset() {
+    public void reset() {
         delayNanos = 0;
     }
 }

@@ -1,16 +1,16 @@
-package io.dsfm.ratis.node.snapshot;
+package io.dsfm.ratis.core.fault.recovery;
 
-import static io.dsfm.ratis.node.snapshot.RebuildBackoff.DELAY_NANOS_MAX;
-import static io.dsfm.ratis.node.snapshot.RebuildBackoff.DELAY_NANOS_MIN;
+import static io.dsfm.ratis.core.fault.recovery.Backoff.DELAY_NANOS_MAX;
+import static io.dsfm.ratis.core.fault.recovery.Backoff.DELAY_NANOS_MIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-final class RebuildBackoffTest {
+final class BackoffTest {
 
     @Test
     void theDelayDoublesUpToItsLimitAndStartsOverAfterAQuietPeriod() {
-        RebuildBackoff backoff = new RebuildBackoff();
+        Backoff backoff = new Backoff();
         long nowNanos = -5;
         for (int attempt = 0; attempt < 20; attempt++) {
             assertThat(backoff.isDue(nowNanos)).isTrue();

@@ -1,0 +1,42 @@
+package io.dsfm.ratis.node.group.coordination;
+
+import io.dsfm.ratis.core.base.member.VoterPoll;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Sends the requests of a {@link VoterPoll}. */
+public final class Polls {
+    private Polls() {}
+
+    /** Asks those of the nodes that have no request in flight. Completes, always normally, once these requests have ended. */
+    public static <R> CompletableFuture<Void> ask(
+            VoterPoll<R> poll, Collection<String> nodes, Function<String, CompletableFuture<R>> question) {
+        return CompletableFuture.allOf(poll.begin(nodes).stream()
+                .map(node -> CompletableFuture.completedFuture(node)
+                        .thenCompose(question)
+                        .handle((reply, failure) -> {
+                            poll.onEnded(node, reply);
+                            return true;
+                        }))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Asks each node once, and waits for the replies. A node that is silent or fails has none. */
+    public static <R> Map<String, R> askOnce(
+            Collection<String> nodes, Duration timeout, Function<String, CompletableFuture<R>> question) {
+        VoterPoll<R> poll = new VoterPoll<>();
+        await(ask(poll, nodes, question), timeout);
+        return poll.replies();
+    }
+
+    /** Waits for requests, which stay in flight after the timeout. */
+    public static void await(CompletableFuture<Void> asked, Duration timeout) {
+        asked.copy()
+                .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+    }
+}
