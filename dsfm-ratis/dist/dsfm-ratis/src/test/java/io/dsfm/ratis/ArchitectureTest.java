@@ -336,6 +336,14 @@ final class ArchitectureTest {
                 .containsExactlyInAnyOrder(layers.split(" "));
     }
 
+    @ArchTest
+    static final ArchRule onlyAnInstanceAndItsNodesExecutionChangeItsLife = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(InstanceLife|Instance|Execution)")
+            .should()
+            .callMethodWhere(target(nameMatching("on[A-Z].*|stop|allowRebuild|tryOffer|readmit|retry|betweenEntries"))
+                    .and(target(owner(assignableTo(RATIS + "core.fault.recovery.InstanceLife")))));
+
     /** Only the warm-up, which starts nodes of its own, may use the wiring. */
     @ArchTest
     static final ArchRule aNodesPartsDoNotKnowTheirWiring = noClasses()

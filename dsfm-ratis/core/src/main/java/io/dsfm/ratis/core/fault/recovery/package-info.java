@@ -1,4 +1,4 @@
-/** How a node returns to service after a fault, and why it waits meanwhile. */
+/** How a node returns to service after a fault, and why it waits meanwhile. Start with {@code RecoveryPlanner}. */
 @NullMarked
 package io.dsfm.ratis.core.fault.recovery;
 
