@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.support.disk.RecordFile;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -26,7 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class LastCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(LastCalls.class);
-    private static final String FILE = "last-calls";
     /** Two cache lines, so that no two instances share one. The header has the same size. */
     private static final int SLOT_BYTES = 128;
 
@@ -256,15 +256,15 @@ public final class LastCalls {
 
     /** Opens or creates the file. It keeps the slots of instances that are no longer configured. */
     public static LastCalls open(Path directory, int instances) throws IOException {
-        RecordFile file =
-                RecordFile.open(directory.resolve(FILE), (1 + instances + QueryPool.RUNNING_MAX) * SLOT_BYTES);
+        RecordFile file = RecordFile.open(
+                SmallFile.LAST_CALLS.in(directory), (1 + instances + QueryPool.RUNNING_MAX) * SLOT_BYTES);
         byte[] bytes = file.read();
         ByteBuffer content = ByteBuffer.allocateDirect(bytes.length + 2 * SLOT_BYTES)
                 .alignedSlice(SLOT_BYTES)
                 .put(bytes)
                 .flip();
 
-        LastCalls calls = new LastCalls(directory.resolve(FILE), file, content, instances);
+        LastCalls calls = new LastCalls(SmallFile.LAST_CALLS.in(directory), file, content, instances);
         calls.takeOver(content);
         content.get(0, bytes);
         file.write(0, bytes);

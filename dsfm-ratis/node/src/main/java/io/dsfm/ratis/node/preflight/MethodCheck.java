@@ -3,11 +3,9 @@ package io.dsfm.ratis.node.preflight;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.NearestWord;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -27,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class MethodCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(MethodCheck.class);
-    private static final String FILE = "permitted-methods";
 
     private final Path directory;
     private final Set<String> named;
@@ -39,19 +36,14 @@ public final class MethodCheck {
     public MethodCheck(Set<String> named, Path directory) {
         this.directory = directory;
         this.named = new TreeSet<>(named);
-        List<String> accepted = read(directory.resolve(FILE));
+        List<String> accepted = read(directory);
         unknown = this.named.stream().filter(name -> !accepted.contains(name)).toList();
     }
 
-    private static List<String> read(Path file) {
-        try {
-            return Files.readAllLines(file, ISO_8859_1);
-        } catch (NoSuchFileException e) {
-            return List.of();
-        } catch (IOException e) {
-            LOG.warn("cannot read the accepted method names, checking them again: file={}, {}", file, e.toString());
-            return List.of();
-        }
+    private static List<String> read(Path directory) {
+        return new String(SmallFile.PERMITTED_METHODS.readBytesOrIgnore(directory), ISO_8859_1)
+                .lines()
+                .toList();
     }
 
     /** Returns why the node cannot authorize calls yet, or null once all names are accepted. */
@@ -70,10 +62,10 @@ public final class MethodCheck {
         if (left.size() == unknown.size()) {
             return;
         }
-        Set<String> accepted = new TreeSet<>(read(directory.resolve(FILE)));
+        Set<String> accepted = new TreeSet<>(read(directory));
         named.stream().filter(known::contains).forEach(accepted::add);
         try {
-            DurableFile.write(directory, FILE, (String.join("\n", accepted) + "\n").getBytes(ISO_8859_1));
+            SmallFile.PERMITTED_METHODS.write(directory, (String.join("\n", accepted) + "\n").getBytes(ISO_8859_1));
         } catch (IOException e) {
             LOG.warn("cannot store the accepted method names, the next start checks them again: {}", e.toString());
         }

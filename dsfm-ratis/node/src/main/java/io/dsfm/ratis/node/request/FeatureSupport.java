@@ -2,10 +2,9 @@ package io.dsfm.ratis.node.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.peer.FeatureLevel;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -30,15 +29,15 @@ import org.slf4j.LoggerFactory;
  */
 final class FeatureSupport {
 
-    /** Named after the first feature that had such a file. Earlier versions read and write these files too. */
-    private static final String FILE = "peers-with-keys";
-
     private static final Logger LOG = LoggerFactory.getLogger(FeatureSupport.class);
     private static final String COMMENT = "# The members that supported idempotency keys when they last connected.\n";
 
     private final Path directory;
     private final FeatureLevel level;
-    private final String file;
+
+    /** The files are named after the first feature that had one. Earlier versions read and write them too. */
+    private final String suffix;
+
     private final Supplier<List<String>> others;
     private final Function<String, Optional<FeatureLevel>> declared;
     private final Predicate<String> isConnected;
@@ -62,22 +61,15 @@ final class FeatureSupport {
             BooleanSupplier isUsed) {
         this.directory = directory;
         this.level = level;
-        this.file = level == FeatureLevel.KEYS ? FILE : FILE + "-" + level.number();
+        this.suffix = level == FeatureLevel.KEYS ? "" : "-" + level.number();
         this.others = others;
         this.declared = declared;
         this.isConnected = isConnected;
         this.isUsed = isUsed;
-        this.remembered = read(directory.resolve(file));
-    }
-
-    private static Set<String> read(Path file) {
-        try {
-            return Files.readAllLines(file, UTF_8).stream()
-                    .filter(line -> !line.startsWith("#"))
-                    .collect(Collectors.toUnmodifiableSet());
-        } catch (IOException e) {
-            return Set.of(); // the next handshakes restore a missing or damaged file
-        }
+        this.remembered = new String(SmallFile.PEER_FEATURES.readBytesOrIgnore(directory, suffix), UTF_8)
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Whether the leader may write the feature to the log. */
@@ -137,11 +129,11 @@ final class FeatureSupport {
         String text =
                 COMMENT + supporting.stream().sorted().map(node -> node + "\n").collect(Collectors.joining());
         try {
-            DurableFile.write(directory, file, text.getBytes(UTF_8));
+            SmallFile.PEER_FEATURES.write(directory, suffix, text.getBytes(UTF_8));
         } catch (IOException e) {
             LOG.warn(
                     "cannot record which members support idempotency keys: file={}, {}",
-                    directory.resolve(file),
+                    SmallFile.PEER_FEATURES.in(directory) + suffix,
                     e.toString());
         }
     }

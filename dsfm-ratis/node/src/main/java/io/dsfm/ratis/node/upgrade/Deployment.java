@@ -6,7 +6,6 @@ import io.dsfm.ratis.application.jar.Fingerprint;
 import io.dsfm.ratis.application.jar.JarStore;
 import io.dsfm.ratis.application.jar.OfflineJar;
 import io.dsfm.ratis.application.jar.StoredJar;
-import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.base.log.DeployedJars;
@@ -22,14 +21,11 @@ import io.dsfm.ratis.proto.DeployReply;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.support.disk.DiskFault;
-import io.dsfm.ratis.support.disk.Reread;
+import io.dsfm.ratis.support.disk.SmallFile;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,7 +53,6 @@ public final class Deployment {
     static final String DISABLED = "deployment is off; set 'deploy: on' in every node's configuration";
 
     private static final Logger LOG = LoggerFactory.getLogger(Deployment.class);
-    private static final String FILE = "staged-jar";
     private static final long TICK_MILLIS = 200;
     private static final int WAITING_MAX = 32;
 
@@ -164,9 +159,9 @@ public final class Deployment {
     private void resume() throws IOException, InterruptedException {
         logFailure(repair::setAsideUnloaded);
         keeper.copyConfigured();
-        Path file = config.dataDirectory().resolve(FILE);
-        if (Files.exists(file)) {
-            String[] fields = new String(Reread.allBytes(file), StandardCharsets.UTF_8).split(" ", -1);
+        String[] fields =
+                SmallFile.STAGED_JAR.readOrIgnore(config.dataDirectory()).split(" ", -1);
+        if (fields.length > 1) {
             staged = store.find(fields[0])
                     .map(jar -> new Staged(jar, Long.parseLong(fields[1]), Boolean.parseBoolean(fields[2])))
                     .orElse(null);
@@ -283,10 +278,10 @@ public final class Deployment {
     private void stage(@Nullable Staged next) throws IOException, InterruptedException {
         Staged last = staged;
         if (next == null) {
-            Files.deleteIfExists(config.dataDirectory().resolve(FILE));
+            SmallFile.STAGED_JAR.delete(config.dataDirectory());
         } else {
             String text = next.jar().file().sha256() + " " + next.index() + " " + next.hasShadow();
-            DurableFile.write(config.dataDirectory(), FILE, text.getBytes(StandardCharsets.UTF_8));
+            SmallFile.STAGED_JAR.write(config.dataDirectory(), text);
         }
         if (!isShadowStillValid(last, next)) {
             shadows.deploy(null);

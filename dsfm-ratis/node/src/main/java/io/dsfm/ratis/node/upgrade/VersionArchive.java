@@ -2,20 +2,17 @@ package io.dsfm.ratis.node.upgrade;
 
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.application.jar.Fingerprint;
-import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionSchema;
 import io.dsfm.ratis.stored.directory.BuildsFile;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.support.disk.DamagedFiles;
-import io.dsfm.ratis.support.disk.Reread;
+import io.dsfm.ratis.support.disk.SmallFile;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.SchemaChange.Impact;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,13 +30,13 @@ import org.slf4j.event.Level;
  * Remembers the {@link VersionSpans}, and the schema and fingerprint of each version that the node has run. Clients can
  * then decode old results without a jar, and the node notices if a version's jar changes.
  *
- * <p>The file holds a {@link VersionHistory} and its CRC-32C. It is not replicated, and the node also runs without it.
+ * <p>The file holds a {@link VersionHistory}. It is not replicated, and the node also runs without it.
  *
  * <p>Threading: any thread.
  */
 public final class VersionArchive {
 
-    static final String FILE = "versions";
+    static final String FILE = SmallFile.VERSIONS.fileName();
 
     private static final Logger LOG = LoggerFactory.getLogger(VersionArchive.class);
 
@@ -103,29 +99,12 @@ public final class VersionArchive {
 
     /** Reads the file in a data directory. The result is empty if there is no intact one. */
     public static VersionHistory read(Path directory) {
-        Path file = directory.resolve(FILE);
         try {
-            byte[] bytes = Reread.allBytes(file);
-            int length = bytes.length - Integer.BYTES;
-            if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != crc(bytes, length)) {
-                throw new IOException("checksum mismatch");
-            }
-            return VersionHistory.parser().parseFrom(bytes, 0, length);
-        } catch (NoSuchFileException e) {
-            return VersionHistory.getDefaultInstance();
+            return VersionHistory.parseFrom(SmallFile.VERSIONS.readBytesOrIgnore(directory));
         } catch (IOException e) {
-            LOG.warn(
-                    "ignoring the version history, so this node lacks the earlier schemas: file={}, {}",
-                    file,
-                    e.toString());
+            LOG.warn("ignoring the version history, so this node lacks the earlier schemas: {}", e.toString());
             return VersionHistory.getDefaultInstance();
         }
-    }
-
-    private static int crc(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 
     public VersionSpans spans() {
@@ -260,9 +239,6 @@ public final class VersionArchive {
     }
 
     private void write(VersionHistory history) throws IOException {
-        byte[] body = history.toByteArray();
-        ByteBuffer content = ByteBuffer.allocate(body.length + Integer.BYTES).put(body);
-        DurableFile.write(
-                directory, FILE, content.putInt(crc(body, body.length)).array());
+        SmallFile.VERSIONS.write(directory, history.toByteArray());
     }
 }

@@ -2,8 +2,8 @@ package io.dsfm.ratis.raft.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -27,7 +27,7 @@ public record StoredVote(long term, String candidate) {
     private static final String TERM = "term";
     private static final String CANDIDATE = "votedFor";
 
-    public static final String FILE = "raft-meta";
+    public static final String FILE = SmallFile.VOTE.fileName();
 
     /**
      * Reads the file in {@code directory}.
@@ -85,6 +85,6 @@ public record StoredVote(long term, String candidate) {
         values.setProperty(CANDIDATE, candidate);
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         values.store(text, null);
-        DurableFile.write(directory, FILE, text.toByteArray());
+        SmallFile.VOTE.write(directory, text.toByteArray());
     }
 }

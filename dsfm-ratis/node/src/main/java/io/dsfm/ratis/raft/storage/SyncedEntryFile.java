@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.support.disk.RecordFile;
 import io.dsfm.ratis.support.disk.Reread;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the starting thread, and then the log worker. A rejoining node discards the record in between.
  */
 public final class SyncedEntryFile {
-    private static final String FILE = "log-synced";
 
     /** The term, the index, and one of the stamps below. */
     private static final int RECORD_BYTES = 3 * Long.BYTES;
@@ -60,7 +60,7 @@ public final class SyncedEntryFile {
     }
 
     public SyncedEntryFile(Path dataDirectory) {
-        this.path = dataDirectory.resolve(FILE);
+        this.path = SmallFile.SYNCED_ENTRY.in(dataDirectory);
     }
 
     /** Reads the previous run's record. One that is missing says nothing, like the zeros that a crash leaves in a new file. */

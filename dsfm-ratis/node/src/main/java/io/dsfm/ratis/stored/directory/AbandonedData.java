@@ -3,7 +3,7 @@ package io.dsfm.ratis.stored.directory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import java.util.List;
 public final class AbandonedData {
 
     /** The name of the marker file. Deleting it revives the old group. */
-    public static final String FILE = "given-up";
+    public static final String FILE = SmallFile.ABANDONED.fileName();
 
     private static final String COMMENT = "#";
 
@@ -37,7 +37,7 @@ public final class AbandonedData {
         backups.add(name);
         String text = COMMENT + " This group was abandoned. 'dsfm recover' wrote its remaining data to:\n"
                 + String.join("\n", backups) + "\n";
-        DurableFile.write(directory, FILE, text.getBytes(UTF_8));
+        SmallFile.ABANDONED.write(directory, text);
     }
 
     /** Returns the backups that hold the recovered data, newest last; empty if the directory is not marked. */

@@ -1,14 +1,13 @@
 package io.dsfm.ratis.stored.directory;
 
-import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.member.JoinState;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /**
  * The groups that a restored group descends from. A restore writes them, a node without data gets them with the group id,
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public record Ancestors(long groupId, List<Long> ids) {
 
-    static final String FILE = "ancestors";
+    static final String FILE = SmallFile.ANCESTORS.fileName();
 
     private static final int IDS_MAX = 32;
     private static final Ancestors NONE = new Ancestors(JoinState.NO_IDENTITY, List.of());
@@ -40,17 +39,12 @@ public record Ancestors(long groupId, List<Long> ids) {
 
     /** Reads the file. One that is missing or damaged names no ancestors, which can only cause a refusal. */
     public static Ancestors read(Path directory) {
-        try {
-            List<Long> all = CheckedText.read(directory.resolve(FILE), "copy the file from another node")
-                    .lines()
-                    .map(HexFormat::fromHexDigitsToLong)
-                    .toList();
-            return all.isEmpty() ? NONE : new Ancestors(all.get(0), all.subList(1, all.size()));
-        } catch (IOException | DamagedDataException e) {
-            LoggerFactory.getLogger(Ancestors.class)
-                    .warn("cannot read the group's ancestors, continuing without them: {}", e.getMessage());
-            return NONE;
-        }
+        List<Long> all = SmallFile.ANCESTORS
+                .readOrIgnore(directory)
+                .lines()
+                .map(HexFormat::fromHexDigitsToLong)
+                .toList();
+        return all.isEmpty() ? NONE : new Ancestors(all.get(0), all.subList(1, all.size()));
     }
 
     /** Returns the ids if they are this group's, or else none. */
@@ -60,9 +54,8 @@ public record Ancestors(long groupId, List<Long> ids) {
 
     /** Replaces the file atomically and durably. */
     public void write(Path directory) throws IOException {
-        CheckedText.write(
+        SmallFile.ANCESTORS.write(
                 directory,
-                FILE,
                 Stream.concat(Stream.of(groupId), ids.stream())
                         .map(id -> HexFormat.of().toHexDigits(id) + "\n")
                         .collect(Collectors.joining()));

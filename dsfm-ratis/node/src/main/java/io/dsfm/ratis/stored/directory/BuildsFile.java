@@ -2,6 +2,7 @@ package io.dsfm.ratis.stored.directory;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ import java.util.stream.Collectors;
  * <p>Threading: the starting thread writes the file, and then the scrubber. Any thread may read it.
  */
 public final class BuildsFile {
-    private static final String FILE = "builds";
     private static final String REMEDY = "the node writes the file again";
 
     private record Line(int version, long build, long snapshotIndex) {
@@ -85,7 +85,7 @@ public final class BuildsFile {
             return false;
         }
 
-        new DamagedFiles(directory).keepCopy(directory.resolve(FILE));
+        new DamagedFiles(directory).keepCopy(SmallFile.BUILDS.in(directory));
         write();
         return true;
     }
@@ -99,7 +99,7 @@ public final class BuildsFile {
     }
 
     private void write() throws IOException {
-        CheckedText.write(directory, FILE, lines.stream().map(Line::text).collect(Collectors.joining()));
+        SmallFile.BUILDS.write(directory, lines.stream().map(Line::text).collect(Collectors.joining()));
     }
 
     /**
@@ -117,9 +117,6 @@ public final class BuildsFile {
     }
 
     private static List<Line> read(Path directory) throws IOException, DamagedDataException {
-        return CheckedText.read(directory.resolve(FILE), REMEDY)
-                .lines()
-                .map(Line::parse)
-                .toList();
+        return SmallFile.BUILDS.read(directory, REMEDY).lines().map(Line::parse).toList();
     }
 }

@@ -2,14 +2,13 @@ package io.dsfm.ratis.stored.directory;
 
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.release.Watermark;
-import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.SmallFile;
 import io.dsfm.statemachine.Digest64;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -19,22 +18,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CleanShutdownFile {
 
-    private static final String FILE = "stopped-in-order";
-
     private CleanShutdownFile() {}
 
     public static boolean exists(Path directory) {
-        return Files.exists(directory.resolve(FILE));
+        return SmallFile.CLEAN_SHUTDOWN.exists(directory);
     }
 
     /** Deletes the marker and returns its watermark, or null if the last shutdown was unclean. */
     public static @Nullable Watermark take(Path directory) throws IOException {
-        Path file = directory.resolve(FILE);
-        if (!Files.exists(file)) {
+        byte[] stored = SmallFile.CLEAN_SHUTDOWN.readUnchecked(directory);
+        if (stored == null) {
             return null;
         }
         Watermark known;
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(DamagedFiles.readOrEmpty(file)))) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(stored))) {
             known = new Watermark(in.readLong(), in.readLong(), in.readLong());
             // Older versions wrote no checksum. A corrupt watermark could make the node wait forever for an entry that
             // never existed.
@@ -43,7 +40,7 @@ public final class CleanShutdownFile {
         } catch (EOFException e) {
             known = null; // treat a truncated marker as absent
         }
-        Files.delete(file);
+        SmallFile.CLEAN_SHUTDOWN.delete(directory);
         DurableFile.force(directory);
         return known;
     }
@@ -52,7 +49,7 @@ public final class CleanShutdownFile {
     public static void write(Path directory, Watermark known) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(4 * Long.BYTES);
         bytes.putLong(known.term()).putLong(known.index()).putLong(known.sequence());
-        DurableFile.write(directory, FILE, bytes.putLong(checksum(known)).array());
+        SmallFile.CLEAN_SHUTDOWN.write(directory, bytes.putLong(checksum(known)).array());
     }
 
     private static long checksum(Watermark known) {

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.stored.directory;
 
-import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.EntryMark;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class CompactedTerms {
 
     private static final Logger LOG = LoggerFactory.getLogger(CompactedTerms.class);
-    private static final String FILE = "compacted-terms";
     private static final int SPANS_MAX = 4_096;
 
     private final Path directory;
@@ -68,12 +67,11 @@ public final class CompactedTerms {
     /** Reads the record. It is stored beside the log, so that it is deleted with the log. */
     public CompactedTerms(RaftDirectory group) {
         directory = group.path();
-        try {
-            String text = CheckedText.read(directory.resolve(FILE), "the next log compaction replaces the file");
-            text.lines().map(Span::parse).forEach(spans::add);
-        } catch (IOException | DamagedDataException e) {
-            LOG.warn("cannot read the terms of the compacted log, continuing without them: {}", e.getMessage());
-        }
+        SmallFile.COMPACTED_TERMS
+                .readOrIgnore(directory)
+                .lines()
+                .map(Span::parse)
+                .forEach(spans::add);
     }
 
     /** Returns the range that includes an index, if it is recorded. */
@@ -91,8 +89,8 @@ public final class CompactedTerms {
                 scan(log, Math.max(log.startIndex(), recordedIndex + 1), Math.min(throughIndex, log.lastIndex()));
             }
             if (lastIndex() > recordedIndex) {
-                CheckedText.write(
-                        directory, FILE, spans.stream().map(Span::line).collect(Collectors.joining()));
+                SmallFile.COMPACTED_TERMS.write(
+                        directory, spans.stream().map(Span::line).collect(Collectors.joining()));
             }
         } catch (IOException | IllegalStateException e) { // the log of a removed member is closed
             LOG.warn("cannot record the terms of the compacted log: directory={}, {}", directory, e.toString());

@@ -12,6 +12,7 @@ import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.SupersededData;
 import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class DataDirectory implements AutoCloseable {
 
     /** The file with the group's current membership. Once it exists, it overrides the members in the configuration. */
-    public static final String MEMBERS_FILE = "members";
+    public static final String MEMBERS_FILE = SmallFile.MEMBERS.fileName();
 
     static final String LOCK_FILE = "dsfm.lock";
 
@@ -52,7 +53,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Files that show that a node has used the directory, even if the identity file is missing. */
     private static final Set<String> NODE_FILES =
-            Set.of("raft", "stream", "membership", MEMBERS_FILE, "stopped-in-order");
+            Set.of("raft", "stream", JoinStateFile.NAME, MEMBERS_FILE, SmallFile.CLEAN_SHUTDOWN.fileName());
 
     private static final String KEY = "data-directory";
 
@@ -219,7 +220,7 @@ public final class DataDirectory implements AutoCloseable {
             own.write(path);
             return;
         }
-        if (!CommentChecksum.matches(CommentChecksum.readText(path.resolve(DataIdentity.FILE)))) {
+        if (!SmallFile.IDENTITY.isIntact(path)) {
             stored.write(path); // an earlier version wrote it without a checksum
         }
 
@@ -247,7 +248,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Whether the node is still waiting to join, so that its members can be corrected. */
     private static boolean hasNeverParticipated(Path directory) {
         try {
-            return Files.readAllLines(directory.resolve("membership"), UTF_8).contains("standing=new");
+            return Files.readAllLines(SmallFile.JOIN_STATE.in(directory), UTF_8).contains("standing=new");
         } catch (IOException e) {
             return false; // older data has no such file
         }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.stored.directory;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ public record DataIdentity(
     /** The formats that this build supports, for messages. */
     public static final String READABLE_FORMATS = RECORDS_FORMAT + " to " + CHANGED_MEMBERS_FORMAT;
 
-    public static final String FILE = "dsfm.properties";
+    public static final String FILE = SmallFile.IDENTITY.fileName();
 
     static final String TEMP_FILE = FILE + DurableFile.TEMP_SUFFIX;
 
@@ -69,13 +70,7 @@ public record DataIdentity(
             throw damaged(file, "more than " + MAX_FILE_BYTES + " bytes");
         }
         Map<String, String> values = new LinkedHashMap<>();
-        String text = CommentChecksum.readText(file);
-        try {
-            CommentChecksum.check(text);
-        } catch (IllegalArgumentException e) {
-            throw damaged(file, String.valueOf(e.getMessage()));
-        }
-
+        String text = SmallFile.IDENTITY.read(directory, REMEDY);
         for (String line : text.lines().toList()) {
             int equals = line.indexOf('=');
             if (equals > 0 && !line.startsWith("#")) {
@@ -156,7 +151,7 @@ public record DataIdentity(
     public static synchronized boolean repair(
             Path directory, DataIdentity atStart, int version, @Nullable List<String> changedVoters)
             throws IOException {
-        if (CommentChecksum.isIntact(directory.resolve(FILE))) {
+        if (SmallFile.IDENTITY.isIntact(directory)) {
             return false;
         }
 
@@ -187,7 +182,7 @@ public record DataIdentity(
                 + "application=" + application + "\n"
                 + "specification-version=" + specificationVersion + "\n"
                 + "members=" + members + "\n";
-        DurableFile.write(directory, FILE, CommentChecksum.prepend(text));
+        SmallFile.IDENTITY.write(directory, text);
     }
 
     private static String value(Path file, Map<String, String> values, String key) throws DamagedDataException {

@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -20,9 +21,6 @@ import java.nio.file.Path;
 public record EarlierVotes(Skips kept, Skips blocked) {
 
     public static final EarlierVotes NONE = new EarlierVotes(Skips.NONE, Skips.NONE);
-
-    /** A line has a stage, the kind of call, and its term, index, position and sequence. */
-    private static final String NAME = "slow-calls";
 
     /** Reads the files in Ratis's directory for the group, if there are any. */
     public static EarlierVotes read(Path group) throws IOException, DamagedDataException {
@@ -59,9 +57,10 @@ public record EarlierVotes(Skips kept, Skips blocked) {
         }
     }
 
+    /** A line has a stage, the kind of call, and its term, index, position and sequence. */
     private static String text(Path group) throws IOException, DamagedDataException {
-        return CheckedText.read(
-                group.resolve(NAME), "restore a good copy; a node with peers sets the file aside by itself");
+        return SmallFile.EARLIER_VOTES.read(
+                group, "restore a good copy; a node with peers sets the file aside by itself");
     }
 
     public boolean isKept(MachineCall call) {

@@ -7,7 +7,9 @@ import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
@@ -44,7 +46,7 @@ public final class IdentityRepair {
             DataIdentity.read(directory);
             return false;
         } catch (DamagedDataException e) {
-            return !CommentChecksum.matches(text(directory)); // a later version may have other keys
+            return !SmallFile.IDENTITY.isIntact(directory); // a later version may have other keys
         }
     }
 
@@ -79,7 +81,7 @@ public final class IdentityRepair {
     }
 
     private static String text(Path directory) throws IOException {
-        Path file = directory.resolve(DataIdentity.FILE);
-        return Files.exists(file) ? CommentChecksum.readText(file) : "";
+        byte[] stored = SmallFile.IDENTITY.readUnchecked(directory);
+        return stored == null ? "" : new String(stored, StandardCharsets.UTF_8);
     }
 }

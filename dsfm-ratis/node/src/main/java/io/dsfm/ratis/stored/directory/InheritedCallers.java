@@ -1,11 +1,10 @@
 package io.dsfm.ratis.stored.directory;
 
-import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.member.JoinStatus;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records that a group with client certificates has come directly from version 1.1 or earlier, where its clients were anonymous.
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class InheritedCallers {
 
-    static final String FILE = "inherited-callers";
+    static final String FILE = SmallFile.INHERITED_CALLERS.fileName();
 
     private static final String ANONYMOUS = "anonymous\n";
     private static final String NAMED = "named\n";
@@ -38,15 +37,10 @@ public final class InheritedCallers {
     public static InheritedCallers open(Path directory, boolean seesCertificates, boolean hasRunSince)
             throws IOException {
         InheritedCallers callers = new InheritedCallers(directory, seesCertificates);
-        try {
-            String stored = CheckedText.read(directory.resolve(FILE), "copy the file from another node");
-            callers.areAnonymous = stored.equals(ANONYMOUS);
-            if (stored.isEmpty() && !hasRunSince && hasData(directory)) {
-                callers.store();
-            }
-        } catch (DamagedDataException e) {
-            LoggerFactory.getLogger(InheritedCallers.class)
-                    .warn("cannot tell whether clients were anonymous, continuing as if not: {}", e.getMessage());
+        callers.areAnonymous =
+                SmallFile.INHERITED_CALLERS.readOrIgnore(directory).equals(ANONYMOUS);
+        if (!SmallFile.INHERITED_CALLERS.exists(directory) && !hasRunSince && hasData(directory)) {
+            callers.store();
         }
         return callers;
     }
@@ -63,7 +57,7 @@ public final class InheritedCallers {
 
     /** Keeps a restored directory from counting as that of an earlier version, because the backup's inputs had callers. */
     public static void onRestoredWithCallers(Path directory) throws IOException {
-        CheckedText.write(directory, FILE, NAMED);
+        SmallFile.INHERITED_CALLERS.write(directory, NAMED);
     }
 
     public boolean areAnonymous() {
@@ -81,7 +75,7 @@ public final class InheritedCallers {
 
     private synchronized void store() throws IOException {
         if (seesCertificates && !areAnonymous) {
-            CheckedText.write(directory, FILE, ANONYMOUS);
+            SmallFile.INHERITED_CALLERS.write(directory, ANONYMOUS);
             areAnonymous = true;
         }
     }

@@ -1,9 +1,10 @@
 package io.dsfm.ratis.stored.directory;
 
-import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.base.member.JoinStatus;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class JoinStateFile {
 
-    public static final String NAME = "membership";
+    public static final String NAME = SmallFile.JOIN_STATE.fileName();
     /** The number of values. A node that is being added has one more. */
     private static final int LINES = 4;
 
@@ -46,15 +47,16 @@ public final class JoinStateFile {
 
     /** Whether the file is as this version has written it. */
     public static boolean isIntact(Path directory) {
-        return CommentChecksum.isIntact(directory.resolve(NAME));
+        return SmallFile.JOIN_STATE.isIntact(directory);
     }
 
     /** Reads the file, and throws {@link IllegalArgumentException} if it is corrupt. */
     static JoinState read(Path directory) throws IOException {
-        String text = CommentChecksum.readText(directory.resolve(NAME));
-        JoinState state = parse(text);
-        CommentChecksum.check(text);
-        return state;
+        try {
+            return parse(SmallFile.JOIN_STATE.read(directory, DamagedDataException.FROM_THE_OTHERS));
+        } catch (DamagedDataException e) {
+            throw new IllegalArgumentException(e.found(), e);
+        }
     }
 
     private static JoinState parse(String text) {
@@ -104,6 +106,6 @@ public final class JoinStateFile {
                 + new TreeSet<>(state.founders()).stream().map(hex::toHexDigits).collect(Collectors.joining(","))
                 + "\n"
                 + (admittedAt == null ? "" : LET_IN + "=" + admittedAt.term() + "/" + admittedAt.index() + "\n");
-        DurableFile.write(directory, NAME, CommentChecksum.prepend(text));
+        SmallFile.JOIN_STATE.write(directory, text);
     }
 }

@@ -8,6 +8,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -36,10 +37,10 @@ public final class RestoredDirectory implements AutoCloseable {
             Ancestors.FILE + DurableFile.TEMP_SUFFIX,
             InheritedCallers.FILE,
             InheritedCallers.FILE + DurableFile.TEMP_SUFFIX,
-            "membership",
-            "membership" + DurableFile.TEMP_SUFFIX,
-            "stopped-in-order",
-            "stopped-in-order" + DurableFile.TEMP_SUFFIX,
+            JoinStateFile.NAME,
+            JoinStateFile.NAME + DurableFile.TEMP_SUFFIX,
+            SmallFile.CLEAN_SHUTDOWN.fileName(),
+            SmallFile.CLEAN_SHUTDOWN.fileName() + DurableFile.TEMP_SUFFIX,
             "stopped-in-order.aside", // written by earlier versions
             DataIdentity.TEMP_FILE);
 

@@ -1,14 +1,12 @@
 package io.dsfm.ratis.stored.directory;
 
-import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import org.slf4j.LoggerFactory;
 
 /**
  * The term that a restore gave this node, which holds the time of that restore.
@@ -24,16 +22,15 @@ import org.slf4j.LoggerFactory;
  */
 public record RestoredTerm(long term, Path file) {
 
-    private static final String FILE = "restored-term";
-
     /** Records the stored term of a node that has just been restored. */
     public static void record(RaftDirectory group) throws IOException {
-        CheckedText.write(group.path(), FILE, StoredVote.read(group.segments()).term() + "\n");
+        SmallFile.RESTORED_TERM.write(
+                group.path(), StoredVote.read(group.segments()).term() + "\n");
     }
 
     /** Lets the node vote for any log again. */
     public static void forget(RaftDirectory group) throws IOException {
-        Files.deleteIfExists(group.path().resolve(FILE));
+        SmallFile.RESTORED_TERM.delete(group.path());
     }
 
     /** Reads the record before Raft starts. At the first start after a restore, it also raises the node's term. */
@@ -42,18 +39,12 @@ public record RestoredTerm(long term, Path file) {
         if (term > 0 && new StoredVote(term, StoredVote.NO_VOTE).equals(StoredVote.readIfIntact(group.segments()))) {
             new StoredVote(Eras.termAt(term, epochSeconds), StoredVote.NO_VOTE).write(group.segments());
         }
-        return new RestoredTerm(term, group.path().resolve(FILE));
+        return new RestoredTerm(term, SmallFile.RESTORED_TERM.in(group.path()));
     }
 
     private static long read(RaftDirectory group) {
-        try {
-            String text = CheckedText.read(group.path().resolve(FILE), "delete the file");
-            return text.isEmpty() ? 0 : Long.parseLong(text.strip());
-        } catch (IOException | DamagedDataException e) {
-            LoggerFactory.getLogger(RestoredTerm.class)
-                    .warn("cannot read the term of the restore, continuing without it: {}", e.getMessage());
-            return 0;
-        }
+        String text = SmallFile.RESTORED_TERM.readOrIgnore(group.path());
+        return text.isEmpty() ? 0 : Long.parseLong(text.strip());
     }
 
     /**

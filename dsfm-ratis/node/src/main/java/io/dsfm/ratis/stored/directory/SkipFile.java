@@ -3,6 +3,7 @@ package io.dsfm.ratis.stored.directory;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -11,13 +12,12 @@ import java.util.stream.Stream;
 /** The file with a node's {@link Skips}, in Ratis's directory for the group. */
 public final class SkipFile {
 
-    private static final String NAME = "skipped-inputs";
     private static final String HOLD = "hold ";
 
     private SkipFile() {}
 
     public static Path in(Path group) {
-        return group.resolve(NAME);
+        return SmallFile.SKIPS.in(group);
     }
 
     /** Reads the file, which exists only after a skip. */
@@ -43,11 +43,12 @@ public final class SkipFile {
     }
 
     private static Stream<String> lines(Path group) throws IOException, DamagedDataException {
-        return CheckedText.read(in(group), "copy this file from another node of the group")
+        return SmallFile.SKIPS
+                .read(group, "copy this file from another node of the group")
                 .lines();
     }
 
     public static void write(Path group, Skips skips) throws IOException {
-        CheckedText.write(group, NAME, skips.toString());
+        SmallFile.SKIPS.write(group, skips.toString());
     }
 }

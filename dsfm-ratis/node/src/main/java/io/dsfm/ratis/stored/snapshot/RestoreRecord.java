@@ -1,7 +1,6 @@
 package io.dsfm.ratis.stored.snapshot;
 
-import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.stored.directory.CheckedText;
+import io.dsfm.ratis.support.disk.SmallFile;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +27,6 @@ import org.slf4j.event.Level;
 public final class RestoreRecord {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestoreRecord.class);
-    private static final String FILE = "restores";
 
     /** A restore of a snapshot that ends at {@code index}. The time only orders the attempts at one index. */
     public record Attempt(long index, long millis) {
@@ -137,14 +135,8 @@ public final class RestoreRecord {
         return new Attempt(snapshot.index(), Math.max(System.currentTimeMillis(), lastMillis + 1));
     }
 
-    void load() throws IOException {
-        try {
-            CheckedText.read(directory.resolve(FILE), "the node writes the file again")
-                    .lines()
-                    .forEach(this::parse);
-        } catch (DamagedDataException e) {
-            LOG.warn("ignoring the record of restores: {}", e.getMessage());
-        }
+    void load() {
+        SmallFile.RESTORES.readOrIgnore(directory).lines().forEach(this::parse);
     }
 
     private synchronized void parse(String line) {
@@ -168,7 +160,7 @@ public final class RestoreRecord {
             long current = changes.get();
             try {
                 if (current != savedChanges) {
-                    CheckedText.write(directory, FILE, text());
+                    SmallFile.RESTORES.write(directory, text());
                     savedChanges = current;
                 }
             } catch (IOException e) {

@@ -4,6 +4,7 @@ import io.dsfm.ratis.node.group.membership.MembershipVersion;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.Reread;
+import io.dsfm.ratis.support.disk.SmallFile;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VoteBackupFile implements AutoCloseable {
 
-    private static final String FILE = "vote-given";
     /** The four fields of a {@link Slot} and a checksum. */
     private static final int SLOT_BYTES = 5 * Long.BYTES;
 
@@ -68,10 +68,13 @@ public final class VoteBackupFile implements AutoCloseable {
                 ? StoredVote.read(segments)
                 : new StoredVote(0, StoredVote.NO_VOTE);
         FileChannel file = FileChannel.open(
-                directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                SmallFile.VOTE_COPY.in(directory),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE);
         try {
             Slot slot = newestSlot(file);
-            VoteBackupFile record = new VoteBackupFile(directory.resolve(FILE), file, segments, stored);
+            VoteBackupFile record = new VoteBackupFile(SmallFile.VOTE_COPY.in(directory), file, segments, stored);
             record.version = slot == null ? 0 : slot.version();
             record.store(stored, false);
             record.store(stored, false); // overwrite both slots, so that an older vote cannot resurface
@@ -84,7 +87,7 @@ public final class VoteBackupFile implements AutoCloseable {
 
     /** Sets the file aside if it is on a bad sector, which would fail each later read and write. */
     static void setAsideIfUnreadable(Path directory) throws IOException {
-        Path path = directory.resolve(FILE);
+        Path path = SmallFile.VOTE_COPY.in(directory);
         if (Files.exists(path) && DamagedFiles.readOrEmpty(path).length < Files.size(path)) {
             new DamagedFiles(directory).setAside(path);
         }
@@ -98,13 +101,13 @@ public final class VoteBackupFile implements AutoCloseable {
 
     /** Whether both slots are intact. Otherwise the damaged one may have held the latest vote. */
     static boolean isIntact(Path directory) throws IOException {
-        try (FileChannel file = FileChannel.open(directory.resolve(FILE), StandardOpenOption.READ)) {
+        try (FileChannel file = FileChannel.open(SmallFile.VOTE_COPY.in(directory), StandardOpenOption.READ)) {
             return intactSlots(file).size() == 2;
         }
     }
 
     private static @Nullable Slot newestSlot(Path directory) throws IOException {
-        Path path = directory.resolve(FILE);
+        Path path = SmallFile.VOTE_COPY.in(directory);
         if (!Files.exists(path)) {
             return null;
         }

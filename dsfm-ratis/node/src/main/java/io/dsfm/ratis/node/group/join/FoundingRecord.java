@@ -1,8 +1,7 @@
 package io.dsfm.ratis.node.group.join;
 
-import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.peer.Claim;
-import io.dsfm.ratis.stored.directory.CommentChecksum;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,8 +17,6 @@ import java.util.TreeSet;
 record FoundingRecord(long foundedMillis, Set<String> met) {
 
     static final FoundingRecord NONE = new FoundingRecord(Claim.ESTABLISHED, Set.of());
-
-    private static final String FILE = "founded";
 
     long sinceMillis(String node) {
         return met.contains(node) ? Claim.ESTABLISHED : foundedMillis;
@@ -45,14 +42,13 @@ record FoundingRecord(long foundedMillis, Set<String> met) {
     /** Reads the record. A missing or damaged one counts as none, with which a node never gives way. */
     static FoundingRecord read(Path directory) {
         try {
-            String text = CommentChecksum.readText(directory.resolve(FILE));
-            CommentChecksum.check(text);
+            String text = SmallFile.FOUNDING.readOrIgnore(directory);
             List<String> lines =
                     text.lines().filter(line -> !line.startsWith("#")).toList();
             return lines.isEmpty()
                     ? NONE
                     : new FoundingRecord(Long.parseLong(lines.get(0)), Set.copyOf(lines.subList(1, lines.size())));
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException e) {
             return NONE;
         }
     }
@@ -61,6 +57,6 @@ record FoundingRecord(long foundedMillis, Set<String> met) {
     void write(Path directory) throws IOException {
         StringBuilder text = new StringBuilder().append(foundedMillis).append('\n');
         met.forEach(node -> text.append(node).append('\n'));
-        DurableFile.write(directory, FILE, CommentChecksum.prepend(text.toString()));
+        SmallFile.FOUNDING.write(directory, text.toString());
     }
 }

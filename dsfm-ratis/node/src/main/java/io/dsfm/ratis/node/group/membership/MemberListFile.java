@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node.group.membership;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Role;
@@ -9,11 +8,10 @@ import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.storage.ConfigurationFile;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
-import io.dsfm.ratis.stored.directory.CommentChecksum;
-import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,19 +34,19 @@ public final class MemberListFile {
 
     private static final String OBSERVER = "observer";
 
+    private static final String REMEDY =
+            "it lists the group's members: list them in the configuration as 'dsfm member list' shows them,"
+                    + " or copy the file from another node";
+
     private MemberListFile() {}
 
     /** Reads the file, or returns null if there is none. Older versions did not write it. */
     public static @Nullable MemberList read(Path directory) throws IOException, DamagedDataException {
-        Path file = directory.resolve(DataDirectory.MEMBERS_FILE);
-        if (!Files.exists(file)) {
+        if (!SmallFile.MEMBERS.exists(directory)) {
             return null;
         }
         try {
-            String text = CommentChecksum.readText(file);
-            MemberList members = parse(text.lines().toList());
-            CommentChecksum.check(text);
-            return members;
+            return parse(SmallFile.MEMBERS.read(directory, REMEDY).lines().toList());
         } catch (IllegalArgumentException e) {
             throw damaged(directory, String.valueOf(e.getMessage()));
         }
@@ -113,11 +111,7 @@ public final class MemberListFile {
     }
 
     private static DamagedDataException damaged(Path directory, String found) {
-        return new DamagedDataException(
-                directory.resolve(DataDirectory.MEMBERS_FILE),
-                found,
-                "it lists the group's members: list them in the configuration as 'dsfm member list' shows them,"
-                        + " or copy the file from another node");
+        return new DamagedDataException(SmallFile.MEMBERS.in(directory), found, REMEDY);
     }
 
     private static MemberList parse(List<String> lines) {
@@ -172,7 +166,7 @@ public final class MemberListFile {
         members.voters().forEach(member -> append(text, VOTER, member));
         members.observers()
                 .forEach(member -> append(text, member.role() == Role.OBSERVER ? OBSERVER : JOINING, member));
-        DurableFile.write(directory, DataDirectory.MEMBERS_FILE, CommentChecksum.prepend(text.toString()));
+        SmallFile.MEMBERS.write(directory, text.toString());
     }
 
     private static void append(StringBuilder text, String kind, Member member) {

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.group.recovery;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.RecordFile;
+import io.dsfm.ratis.support.disk.SmallFile;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class AcknowledgedEntryFile {
 
-    private static final String FILE = "word-given";
     private static final int BOOT_BYTES = 64;
     private static final int SLOT_BYTES = 40;
     private static final int FILE_BYTES = BOOT_BYTES + 2 * SLOT_BYTES;
@@ -44,7 +44,7 @@ final class AcknowledgedEntryFile {
 
     /** Returns the last entry recorded since boot, or null if there is none, or it is unknown or damaged. */
     static @Nullable EntryId read(Path directory, byte[] bootId) throws IOException {
-        Path path = directory.resolve(FILE);
+        Path path = SmallFile.ACKNOWLEDGED_ENTRY.in(directory);
         if (bootId.length == 0 || !Files.exists(path)) {
             return null;
         }
@@ -68,7 +68,7 @@ final class AcknowledgedEntryFile {
      * @param first the initial value; null if it is unknown what the node has acknowledged
      */
     static AcknowledgedEntryFile start(Path directory, @Nullable EntryId first, byte[] bootId) throws IOException {
-        RecordFile file = RecordFile.open(directory.resolve(FILE), FILE_BYTES);
+        RecordFile file = RecordFile.open(SmallFile.ACKNOWLEDGED_ENTRY.in(directory), FILE_BYTES);
         AcknowledgedEntryFile record = new AcknowledgedEntryFile(file);
         ByteBuffer earlier = ByteBuffer.wrap(file.read());
         int newest = newestSlot(earlier);

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.node.release.stream;
 
-import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.stored.results.Gap;
 import io.dsfm.ratis.stored.results.ResultFile;
 import io.dsfm.ratis.stored.results.ResultStore;
 import io.dsfm.ratis.support.disk.Reread;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -26,8 +26,6 @@ import org.slf4j.LoggerFactory;
 final class GapRecord {
 
     private static final Logger LOG = LoggerFactory.getLogger(GapRecord.class);
-    private static final String FILE = "incomplete";
-    private static final String LOST_FILE = "lost-gaps";
     private static final int GAP_BYTES = 2 * Long.BYTES;
     private static final long NO_FILE = 0;
     private static final long NO_SEARCH = Long.MAX_VALUE;
@@ -48,7 +46,7 @@ final class GapRecord {
 
     /** Starts the search if the previous run has left a gap. */
     void load() {
-        Path file = directory.resolve(FILE);
+        Path file = SmallFile.OPEN_GAPS.in(directory);
         if (!Files.exists(file)) {
             return;
         }
@@ -94,7 +92,7 @@ final class GapRecord {
         ByteBuffer stored = ByteBuffer.allocate(lost.size() * GAP_BYTES);
         lost.forEach(each -> stored.putLong(each.first()).putLong(each.last()));
         try {
-            DurableFile.write(directory, LOST_FILE, stored.array());
+            SmallFile.LOST_GAPS.write(directory, stored.array());
         } catch (IOException e) {
             LOG.debug("cannot record a lost gap: {}", e.toString());
         }
@@ -103,13 +101,9 @@ final class GapRecord {
 
     private List<Gap> readLost() {
         List<Gap> lost = new ArrayList<>();
-        try {
-            ByteBuffer stored = ByteBuffer.wrap(Reread.allBytes(directory.resolve(LOST_FILE)));
-            while (stored.remaining() >= GAP_BYTES) {
-                lost.add(new Gap(stored.getLong(), stored.getLong()));
-            }
-        } catch (IOException e) {
-            LOG.debug("no record of lost gaps: {}", e.toString());
+        ByteBuffer stored = ByteBuffer.wrap(SmallFile.LOST_GAPS.readBytesOrIgnore(directory));
+        while (stored.remaining() >= GAP_BYTES) {
+            lost.add(new Gap(stored.getLong(), stored.getLong()));
         }
         return lost;
     }
@@ -124,12 +118,11 @@ final class GapRecord {
         recordedFirst = first;
         try {
             if (hasOpenGaps) {
-                DurableFile.write(
+                SmallFile.OPEN_GAPS.write(
                         directory,
-                        FILE,
                         ByteBuffer.allocate(Long.BYTES).putLong(first).array());
             } else {
-                Files.deleteIfExists(directory.resolve(FILE));
+                SmallFile.OPEN_GAPS.delete(directory);
             }
         } catch (IOException e) {
             LOG.debug("cannot record whether results are missing: {}", e.toString());

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.release.stream;
 
-import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.support.disk.Reread;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -27,8 +27,6 @@ import org.slf4j.LoggerFactory;
 final class Revocation {
 
     private static final Logger LOG = LoggerFactory.getLogger(Revocation.class);
-    private static final String FILE = "last-choice";
-    private static final String UNCHECKED = "unchecked";
     private static final int CHOICE_BYTES = 3 * Long.BYTES;
 
     private final Path directory;
@@ -46,7 +44,7 @@ final class Revocation {
     }
 
     void load() {
-        Path file = directory.resolve(FILE);
+        Path file = SmallFile.CHOICES.in(directory);
         try {
             if (Files.exists(file)) {
                 ByteBuffer stored = withoutChecksum(Reread.allBytes(file));
@@ -108,7 +106,7 @@ final class Revocation {
         }
         stored.putInt(checksum(stored.array(), stored.position()));
         try {
-            DurableFile.write(Files.createDirectories(directory), FILE, stored.array());
+            SmallFile.CHOICES.write(Files.createDirectories(directory), stored.array());
         } catch (IOException e) {
             LOG.warn("cannot store the last choice, so the result stream relies on the log: {}", e.toString());
         }
@@ -126,7 +124,7 @@ final class Revocation {
     /** The files may keep revoked results, so the next start must not trust them across a gap. */
     void onUncertain() {
         try {
-            DurableFile.write(Files.createDirectories(directory), UNCHECKED, new byte[0]);
+            SmallFile.UNCHECKED_RESULTS.write(Files.createDirectories(directory), new byte[0]);
         } catch (IOException e) {
             LOG.debug("cannot mark the stored results as unchecked: {}", e.toString());
         }
@@ -134,7 +132,7 @@ final class Revocation {
 
     /** Whether this node has seen every choice up to the state that it restores. */
     boolean hasSeenAllChoices() {
-        return !isInstalling && Files.notExists(directory.resolve(UNCHECKED));
+        return !isInstalling && Files.notExists(SmallFile.UNCHECKED_RESULTS.in(directory));
     }
 
     void onInstalled() {
@@ -144,7 +142,10 @@ final class Revocation {
     /** The results agree with a restored state. */
     void onCompared() {
         if (!isInstalling) {
-            var unused = directory.resolve(UNCHECKED).toFile().delete(); // a leftover only errs on the safe side
+            var unused = SmallFile.UNCHECKED_RESULTS
+                    .in(directory)
+                    .toFile()
+                    .delete(); // a leftover only errs on the safe side
         }
     }
 
