@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,6 +42,7 @@ public final class RecoveryAgent {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryAgent.class);
 
     private static final long STOP_MILLIS = 2_000;
+    private static final long RETRY_MILLIS = 200;
 
     private record Ended(Job job, JobResult result) {}
 
@@ -56,7 +57,8 @@ public final class RecoveryAgent {
     private final Evidence evidence;
     private final RateLimitedWarning warning = new RateLimitedWarning();
 
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("recovery"));
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("recovery"));
     private final ThreadFactory workers = Daemons.named("recovery-worker");
 
     /** The workers' tasks that may write to the data directory. */
@@ -67,8 +69,10 @@ public final class RecoveryAgent {
 
     private volatile boolean isStopped;
 
-    /** The snapshots from the leader before the last view. */
+    /** See {@link SnapshotLoader#installations}. It is read before each view. */
     private long installations;
+
+    private boolean isRetryDue;
 
     public RecoveryAgent(
             Leadership leadership,
@@ -109,16 +113,22 @@ public final class RecoveryAgent {
     }
 
     private void post(Runnable task) {
+        post(task, 0);
+    }
+
+    private void post(Runnable task, long delayMillis) {
         try {
-            thread.execute(() -> {
-                try {
-                    task.run();
-                } catch (RuntimeException | Error e) {
-                    fatal.onFatal("recovery failed: " + e, e);
-                }
-            });
+            var unused = thread.schedule(() -> runOrFail(task), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("recovery has stopped");
+        }
+    }
+
+    private void runOrFail(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            fatal.onFatal("recovery failed: " + e, e);
         }
     }
 
@@ -131,7 +141,11 @@ public final class RecoveryAgent {
             }
             RecoveryView view = tryReadView();
             if (view == null) {
-                isTickDue.set(false); // so that the next tick tries again
+                isTickDue.set(false);
+                if (next != null && !isRetryDue) { // no ticks come during the start
+                    isRetryDue = true;
+                    post(this::retry, RETRY_MILLIS);
+                }
                 return;
             }
             if (next == null) {
@@ -142,6 +156,11 @@ public final class RecoveryAgent {
                         .forEach(this::perform);
             }
         }
+    }
+
+    private void retry() {
+        isRetryDue = false;
+        turn();
     }
 
     private @Nullable RecoveryView tryReadView() {

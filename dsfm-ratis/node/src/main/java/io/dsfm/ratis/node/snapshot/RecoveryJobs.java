@@ -80,8 +80,20 @@ final class RecoveryJobs {
             return job instanceof RecoveryAction.ReleasedStateJob
                     ? runForReleasedState(job, installations)
                     : runForNode(job, installations);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | RuntimeException e) {
             return failed(e);
+        } finally {
+            if (isCancelled) { // no further job follows
+                discard(job instanceof RecoveryAction.ReleasedStateJob);
+            }
+        }
+    }
+
+    private void discard(boolean isOfReleasedState) {
+        if (isOfReleasedState) {
+            discardReleasedState();
+        } else {
+            discardCopy();
         }
     }
 

@@ -296,15 +296,15 @@ public final class SnapshotLoader {
         void run(Restore restore) throws IOException;
     }
 
-    /** Counts the snapshots from the leader. */
+    /** Changes at the start and at the end of each installation of a snapshot from the leader. */
     long installations() {
         return installations.get();
     }
 
-    /** Lets a running node restore its instances, unless a snapshot from the leader has come since it saw this many {@link #installations}. */
+    /** Lets a running node restore its instances, unless a snapshot from the leader has come since it read this value of {@link #installations}. */
     synchronized JobResult reload(long seenInstallations, BooleanSupplier isCancelled, Reloading task)
             throws IOException {
-        if (isInstalling || installations.get() != seenInstallations) {
+        if (isInstalling || installations.get() != seenInstallations || isCancelled.getAsBoolean()) {
             return new JobResult.Skipped();
         }
         local.distrust("the node's state is being replaced");
@@ -360,6 +360,7 @@ public final class SnapshotLoader {
         }
         onLoaded.accept(installed);
         execution.open();
+        installations.incrementAndGet(); // again, for a view from the middle of it
         isInstalling = false;
         outcome.complete(null);
         return installed;

@@ -38,7 +38,7 @@ public final class InheritedCallers {
             throws IOException {
         InheritedCallers callers = new InheritedCallers(directory, seesCertificates);
         callers.areAnonymous =
-                SmallFile.INHERITED_CALLERS.readOrIgnore(directory).equals(ANONYMOUS);
+                SmallFile.INHERITED_CALLERS.readUnlessDamaged(directory).equals(ANONYMOUS);
         if (!SmallFile.INHERITED_CALLERS.exists(directory) && !hasRunSince && hasData(directory)) {
             callers.store();
         }

@@ -135,8 +135,8 @@ public final class RestoreRecord {
         return new Attempt(snapshot.index(), Math.max(System.currentTimeMillis(), lastMillis + 1));
     }
 
-    void load() {
-        SmallFile.RESTORES.readOrIgnore(directory).lines().forEach(this::parse);
+    void load() throws IOException {
+        SmallFile.RESTORES.readUnlessDamaged(directory).lines().forEach(this::parse);
     }
 
     private synchronized void parse(String line) {

@@ -33,15 +33,15 @@ public enum SmallFile {
     BUILDS("builds", Checksum.LAST_LINE, OnDamage.REWRITE),
     VERSIONS("versions", Checksum.TRAILER, OnDamage.IGNORE),
     FOUNDING("founded", Checksum.COMMENT, OnDamage.IGNORE),
-    ANCESTORS("ancestors", Checksum.LAST_LINE, OnDamage.IGNORE),
-    INHERITED_CALLERS("inherited-callers", Checksum.LAST_LINE, OnDamage.IGNORE),
+    ANCESTORS("ancestors", Checksum.LAST_LINE, OnDamage.IGNORE_UNTIL_COPIED),
+    INHERITED_CALLERS("inherited-callers", Checksum.LAST_LINE, OnDamage.IGNORE_UNTIL_COPIED),
     PERMITTED_METHODS("permitted-methods", Checksum.NONE, OnDamage.IGNORE),
     PEER_FEATURES("peers-with-keys", Checksum.NONE, OnDamage.IGNORE),
     STAGED_JAR("staged-jar", Checksum.NONE, OnDamage.IGNORE),
     LAST_CALLS("last-calls", Checksum.IN_CONTENT, OnDamage.IGNORE),
     CLEAN_SHUTDOWN("stopped-in-order", Checksum.IN_CONTENT, OnDamage.ASSUME_WORST),
     ACKNOWLEDGED_ENTRY("word-given", Checksum.IN_CONTENT, OnDamage.ASSUME_WORST),
-    SYNCED_ENTRY("log-synced", Checksum.IN_CONTENT, OnDamage.ASSUME_WORST),
+    SYNCED_ENTRY("log-synced", Checksum.IN_CONTENT, OnDamage.REJOIN),
     VOTE_COPY("vote-given", Checksum.IN_CONTENT, OnDamage.REWRITE),
     ABANDONED("given-up", Checksum.NONE, OnDamage.STILL_MARKS),
     SUPERSEDED(SupersededData.FILE, Checksum.NONE, OnDamage.STILL_MARKS),
@@ -64,6 +64,8 @@ public enum SmallFile {
     public enum OnDamage {
         /** The node only loses a convenience, or can learn the content again. */
         IGNORE("It is ignored."),
+        /** The node runs without it, but cannot learn the content again. */
+        IGNORE_UNTIL_COPIED("It is ignored. Copy it from another node."),
         /** The content could only spare the node a precaution. */
         ASSUME_WORST("The node assumes the worst."),
         /** Only its existence matters. */
@@ -72,7 +74,7 @@ public enum SmallFile {
         REWRITE("It is written again."),
         /** The other nodes have the content, so a single node cannot start. */
         SET_ASIDE("It is set aside."),
-        /** The node can no longer prove who it is, so a single node cannot start. */
+        /** The node can no longer prove who it is, or what it has acknowledged. */
         REJOIN("The node rejoins.");
 
         private final String text;
@@ -143,22 +145,37 @@ public enum SmallFile {
         return new String(readBytesOrIgnore(directory, ""), charset());
     }
 
+    /** Like {@link #readOrIgnore}, but fails for a file that cannot be opened. It may be intact, and its content matters. */
+    public String readUnlessDamaged(Path directory) throws IOException {
+        return new String(readUnlessDamaged(directory, ""), charset());
+    }
+
     public byte[] readBytesOrIgnore(Path directory) {
         return readBytesOrIgnore(directory, "");
     }
 
     /** The suffix tells several files of one kind apart. */
     public byte[] readBytesOrIgnore(Path directory, String suffix) {
-        if (onDamage != OnDamage.IGNORE) {
+        try {
+            return readUnlessDamaged(directory, suffix);
+        } catch (IOException e) {
+            LOG.warn("ignoring a file that cannot be opened: {}", e.toString());
+            return new byte[0];
+        }
+    }
+
+    private byte[] readUnlessDamaged(Path directory, String suffix) throws IOException {
+        if (onDamage != OnDamage.IGNORE && onDamage != OnDamage.IGNORE_UNTIL_COPIED) {
             throw new IllegalStateException("this file's damage must not be ignored: " + fileName);
         }
         Path file = directory.resolve(fileName + suffix);
+        String remedy = onDamage == OnDamage.IGNORE ? "the node does not need it" : "copy the file from another node";
         try {
-            return check(DamagedFiles.readOrEmpty(file), file, "the node does not need it");
+            return check(DamagedFiles.readOrEmpty(file), file, remedy);
         } catch (NoSuchFileException e) {
             return new byte[0];
-        } catch (IOException | DamagedDataException e) {
-            LOG.warn("ignoring a file that cannot be read: file={}, {}", file, e.getMessage());
+        } catch (DamagedDataException e) {
+            LOG.warn("continuing without a file: {}", e.getMessage());
             return new byte[0];
         }
     }

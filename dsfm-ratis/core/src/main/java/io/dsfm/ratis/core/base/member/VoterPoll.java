@@ -1,8 +1,6 @@
 package io.dsfm.ratis.core.base.member;
 
-import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,14 +18,9 @@ public final class VoterPoll<R> {
     /** The nodes whose last request has failed. */
     private final Set<String> failed = new HashSet<>();
 
-    /** Returns those of the nodes that must be asked now. Each request must end in {@link #onEnded}. */
-    public synchronized List<String> begin(Collection<String> nodes) {
-        List<String> due = nodes.stream()
-                .distinct()
-                .filter(node -> !inFlight.contains(node))
-                .toList();
-        inFlight.addAll(due);
-        return due;
+    /** Returns whether the node may be asked now. Its request must then end in {@link #onEnded}. */
+    public synchronized boolean tryBegin(String node) {
+        return inFlight.add(node);
     }
 
     /** Takes a node's reply, which is null if the request has failed. */

@@ -75,8 +75,10 @@ public final class CallPoll {
                 .min(Comparator.comparingLong(Skip::position))
                 .ifPresent(first -> effects.decide(Input.Decision.of(first)));
         proposals.forEach((proposal, open) -> {
-            for (String voter : open.poll.begin(voters)) {
-                effects.ask(voter, proposal);
+            for (String voter : voters) {
+                if (open.poll.tryBegin(voter)) {
+                    effects.ask(voter, proposal);
+                }
             }
         });
     }

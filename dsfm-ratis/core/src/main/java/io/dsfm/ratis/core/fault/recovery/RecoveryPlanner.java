@@ -164,6 +164,7 @@ public final class RecoveryPlanner {
     /** Call it a few times per second. */
     public List<RecoveryAction> onTick(RecoveryView view, long nowNanos) {
         view.instances().stream().filter(InstanceView::isStopped).forEach(each -> rebuild(each, view, nowNanos));
+        useReleasedState(view, nowNanos);
         if (phase == Phase.IDLE
                 && !view.has(Flag.LOADING)
                 && !view.has(Flag.LOG_CLOSED)
@@ -182,13 +183,19 @@ public final class RecoveryPlanner {
             isSnapshotAwaited &= !snapshot.isAwaited();
         } else if (job instanceof RecoveryAction.ReleasedStateJob) {
             needsPeer &= !(job instanceof RecoveryAction.RestoreReleasedState && result instanceof JobResult.Done);
-            boolean isRestoring = phase == Phase.RESTORING || phase == Phase.FALLING_BACK;
-            actions.addAll(releasedStates.onEnded(result, view, needsPeer, isRestoring, nowNanos));
+            actions.addAll(releasedStates.onEnded(result, view, nowNanos));
         } else {
             continueAttempt(job, result, view, nowNanos);
         }
+        useReleasedState(view, nowNanos);
         endStartIfFit(view);
         return takeActions();
+    }
+
+    private void useReleasedState(RecoveryView view, long nowNanos) {
+        if (phase != Phase.RESTORING && phase != Phase.FALLING_BACK) {
+            actions.addAll(releasedStates.useFetched(view, needsPeer, nowNanos));
+        }
     }
 
     private List<RecoveryAction> takeActions() {
@@ -511,7 +518,7 @@ public final class RecoveryPlanner {
     private void endAttempt(RecoveryView view, long nowNanos) {
         phase = Phase.IDLE;
         boolean isStartOverdue = startWaitsSinceNanos != null && nowNanos - startWaitsSinceNanos > START_NANOS;
-        if (isStartOverdue && !view.isFit() && !view.has(Flag.LOADING)) {
+        if (isStartOverdue && !view.isFit() && !view.has(Flag.LOADING) && !releasedStates.hasState()) {
             startWaitsSinceNanos = null;
             actions.add(new RecoveryAction.EndStart(false));
         }

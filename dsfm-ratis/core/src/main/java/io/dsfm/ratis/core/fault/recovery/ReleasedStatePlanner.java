@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * ASKING       asks whether enough voters could compute the state, because that costs each a replay
  * CONFIRMING   has them compute it, and counts their digests
  * FETCHING     copies it from a voter of the majority
+ * FETCHED      none; it waits for the end of another restore
  * RESTORING    restores it
  * </pre>
  *
@@ -34,6 +35,7 @@ final class ReleasedStatePlanner {
         ASKING,
         CONFIRMING,
         FETCHING,
+        FETCHED,
         RESTORING
     }
 
@@ -57,6 +59,11 @@ final class ReleasedStatePlanner {
 
     boolean isRestoring() {
         return phase == Phase.RESTORING;
+    }
+
+    /** Whether a confirmed state is on its way into the instances. */
+    boolean hasState() {
+        return phase == Phase.FETCHED || phase == Phase.RESTORING;
     }
 
     List<RecoveryAction> onTick(RecoveryView view, boolean needsPeer, long nowNanos) {
@@ -135,17 +142,18 @@ final class ReleasedStatePlanner {
         waiting.forEach(instance -> given.put(instance.ordinal(), point));
     }
 
-    /** {@code isNodeRestoring} tells whether the node is restoring another state. */
-    List<RecoveryAction> onEnded(
-            JobResult result, RecoveryView view, boolean needsPeer, boolean isNodeRestoring, long nowNanos) {
+    List<RecoveryAction> onEnded(JobResult result, RecoveryView view, long nowNanos) {
         if (result instanceof JobResult.Failed failed) {
             return fail(failed.message());
         }
         return switch (phase) {
-            case IDLE -> throw new IllegalStateException("no job is running: result=" + result);
+            case IDLE, FETCHED -> throw new IllegalStateException("no job is running: result=" + result);
             case ASKING -> onWilling(((JobResult.Votes) result).votes(), view);
             case CONFIRMING -> onVotes(((JobResult.Votes) result).votes(), view);
-            case FETCHING -> onFetched(view, needsPeer, isNodeRestoring, nowNanos);
+            case FETCHING -> {
+                phase = Phase.FETCHED;
+                yield List.of();
+            }
             case RESTORING -> {
                 onGiven(nowNanos);
                 yield end();
@@ -166,7 +174,7 @@ final class ReleasedStatePlanner {
                     + point.result().sequence());
         }
         OptionalLong confirmed = StateCount.confirmed(votes, view.group().voters(), view.has(Flag.FOLLOWS_SETTLEMENT));
-        if (confirmed.isEmpty() || view.has(Flag.UNSAVED_EVIDENCE)) {
+        if (confirmed.isEmpty()) {
             return end();
         }
         digest = confirmed.getAsLong();
@@ -192,15 +200,18 @@ final class ReleasedStatePlanner {
                 .toList();
     }
 
-    private List<RecoveryAction> onFetched(
-            RecoveryView view, boolean needsPeer, boolean isNodeRestoring, long nowNanos) {
-        if (!isNodeRestoring) {
-            if (needsPeer && (!view.isFit() || view.has(Flag.STALLED) || view.has(Flag.NEEDS_REPLAY))) {
-                return advance(new RecoveryAction.RestoreReleasedState(point.result(), digest, choiceIndex));
-            }
-            onGiven(nowNanos); // a snapshot has arrived first
+    /** Uses a fetched state. Call it whenever the node restores no other. */
+    List<RecoveryAction> useFetched(RecoveryView view, boolean needsPeer, long nowNanos) {
+        if (phase != Phase.FETCHED || view.has(Flag.LOADING) || view.has(Flag.LOG_CLOSED)) {
+            return List.of();
         }
-        return end(new RecoveryAction.DiscardReleasedState());
+        if (!needsPeer || (view.isFit() && !view.has(Flag.STALLED) && !view.has(Flag.NEEDS_REPLAY))) {
+            onGiven(nowNanos); // a snapshot has arrived first
+            return end(new RecoveryAction.DiscardReleasedState());
+        }
+        return view.has(Flag.UNSAVED_EVIDENCE)
+                ? List.of(new RecoveryAction.SaveEvidence())
+                : advance(new RecoveryAction.RestoreReleasedState(point.result(), digest, choiceIndex));
     }
 
     private List<RecoveryAction> advance(RecoveryAction.ReleasedStateJob job) {
@@ -208,8 +219,9 @@ final class ReleasedStatePlanner {
             case IDLE -> Phase.ASKING;
             case ASKING -> Phase.CONFIRMING;
             case CONFIRMING -> Phase.FETCHING;
-            case FETCHING -> Phase.RESTORING;
-            case RESTORING -> throw new IllegalStateException("no job follows the restore: job=" + job);
+            case FETCHED -> Phase.RESTORING;
+            case FETCHING, RESTORING ->
+                throw new IllegalStateException("no job may follow: phase=" + phase + ", job=" + job);
         };
         return List.of(job);
     }

@@ -9,6 +9,7 @@ import io.dsfm.ratis.support.thread.Termination;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.slf4j.event.Level;
  * Keeps the {@link MemberListFile} current. It writes in the background, because the members change on threads that also carry
  * heartbeats, and a few slow fsyncs there would cause an election.
  *
- * <p>Threading: any thread. Only {@link #repair} and {@link #close} block.
+ * <p>Threading: any thread. Only {@link #awaitWritten}, {@link #repair} and {@link #close} block.
  */
 final class MemberListStore {
     private static final Logger LOG = LoggerFactory.getLogger(MemberListStore.class);
@@ -53,6 +54,17 @@ final class MemberListStore {
             pending = list;
             writer.execute(() -> writeFrom(list));
         }
+    }
+
+    /** Waits until the members that were stored before are written, or have failed to be. */
+    void awaitWritten() {
+        CompletableFuture<Void> written;
+        synchronized (this) {
+            written = writer.isShutdown()
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.runAsync(() -> {}, writer);
+        }
+        written.join();
     }
 
     private void writeFrom(MemberList first) {

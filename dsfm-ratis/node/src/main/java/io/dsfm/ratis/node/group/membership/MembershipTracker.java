@@ -140,6 +140,7 @@ public final class MembershipTracker {
         if (isInForce && configuration.areFromLog()) {
             store.store(list);
             if (join.isNew() && configuration.willHave(self)) {
+                store.awaitWritten(); // otherwise a restart would take its configuration for the members
                 join.onMember(committed);
             }
         }

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -32,6 +33,9 @@ public final class StatePoll {
     private final Function<String, CompletableFuture<Reply>> ask;
     private final long startNanos = System.nanoTime();
     private final VoterPoll<Reply> poll = new VoterPoll<>();
+
+    /** By node: the furthest that it has executed on its way to the point. */
+    private final Map<String, Long> executed = new ConcurrentHashMap<>();
 
     StatePoll(StatePoint point, String self, List<String> voters, Function<String, CompletableFuture<Reply>> ask) {
         this.point = point;
@@ -83,9 +87,10 @@ public final class StatePoll {
 
     /** Returns a number that grows while a node is catching up to the point. */
     public long steps() {
-        return poll.lastReplies().values().stream()
-                .mapToLong(reply -> Math.min(reply.executedIndex(), point.index()))
-                .sum();
+        poll.lastReplies()
+                .forEach((node, reply) ->
+                        executed.merge(node, Math.min(reply.executedIndex(), point.index()), Math::max));
+        return executed.values().stream().mapToLong(Long::longValue).sum();
     }
 
     public OptionalLong confirmed(boolean ignoresAbsent) {

@@ -99,7 +99,8 @@ final class Admission {
         if (calls + count <= limit && entries < entriesMax && bytes + count * callBytes <= bytesLimit) {
             return count;
         }
-        double share = demand.share(sender, count, nowNanos);
+        long asked = Double.isInfinite(bytesLimit) ? count : (long) (count * callBytes); // whichever is scarce
+        double share = demand.share(sender, asked, nowNanos);
         if (entries >= entriesMax * share) {
             return 0;
         }

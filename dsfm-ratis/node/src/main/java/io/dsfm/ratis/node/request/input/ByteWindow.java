@@ -28,7 +28,7 @@ final class ByteWindow {
     private long releasedNanos;
     private long delayedNanos;
     private boolean wasDelayed;
-
+    private boolean isSlow;
     /** {@code syncNanos} is the time per fsync of the slowest member. */
     ByteWindow(LongSupplier syncNanos) {
         this.syncNanos = syncNanos;
@@ -38,13 +38,24 @@ final class ByteWindow {
     void onReleased(int entryBytes, long inFlightBytes, long latencyNanos, long nowNanos) {
         periodNanos = PERIOD_NANOS + FSYNCS_PER_ENTRY * (double) syncNanos.getAsLong();
         if (latencyNanos > periodNanos && inFlightBytes >= bytes()) {
+            onDelayed(latencyNanos, nowNanos);
+        }
+        // At a steady rate, this converges to the bytes of one period, however the releases are spaced. Idle time does
+        // not count.
+        long busyNanos = Math.min(latencyNanos, Math.max(0, nowNanos - releasedNanos));
+        releasedBytes = (releasedBytes + entryBytes) * periodNanos / (periodNanos + (double) busyNanos);
+        releasedNanos = nowNanos;
+    }
+
+    /** A pause delays only the entries that were in flight during it. A slow link also delays the next ones. */
+    private void onDelayed(long latencyNanos, long nowNanos) {
+        long sinceNanos = nowNanos - delayedNanos;
+        boolean isFirst = !wasDelayed || sinceNanos >= SLOW_NANOS + latencyNanos;
+        if (isFirst || isSlow || latencyNanos <= sinceNanos) {
+            isSlow = !isFirst;
             wasDelayed = true;
             delayedNanos = nowNanos;
         }
-        // At a steady rate, this converges to the bytes of one period, however the releases are spaced.
-        releasedBytes =
-                (releasedBytes + entryBytes) * periodNanos / (periodNanos + Math.max(0, nowNanos - releasedNanos));
-        releasedNanos = nowNanos;
     }
 
     long bytes() {
@@ -52,6 +63,6 @@ final class ByteWindow {
     }
 
     boolean isLinkSlow(long nowNanos) {
-        return wasDelayed && nowNanos - delayedNanos < SLOW_NANOS;
+        return isSlow && nowNanos - delayedNanos < SLOW_NANOS;
     }
 }

@@ -44,13 +44,13 @@ final class Demand {
         }
     }
 
-    /** Records the requests, and returns a factor between 1 and 2. */
-    double share(OutcomeSink sender, int count, long nowNanos) {
+    /** Records the calls or bytes that the sender asks for, and returns a factor between 1 and 2. */
+    double share(OutcomeSink sender, long amount, long nowNanos) {
         if (asked.isEmpty()) {
             periodStartNanos = nowNanos;
         }
-        long own = asked.merge(sender, (long) count, Long::sum);
-        totalAsked += count;
+        long own = asked.merge(sender, amount, Long::sum);
+        totalAsked += amount;
         double average = (double) totalAsked / asked.size();
         return 1 + average / (average + own);
     }

@@ -313,9 +313,9 @@ public final class InputPath {
         return checkpoints.isDue(log.term());
     }
 
-    /** Whether a checkpoint cannot wait for room in the pipeline, because no commit will make any. */
+    /** Whether a checkpoint cannot wait for room in the pipeline, because no commit will make any, or because only bytes are short. */
     private boolean isCheckpointOverdue() {
-        return inFlight.get() == 0 && isCheckpointDue();
+        return (inFlight.get() == 0 || pipeline.isFullOnlyByBytes()) && isCheckpointDue();
     }
 
     public int waiting() {

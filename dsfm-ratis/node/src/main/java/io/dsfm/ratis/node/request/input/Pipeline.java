@@ -78,6 +78,11 @@ final class Pipeline {
         return entries.size() >= limit || inFlightBytes >= window.bytes();
     }
 
+    /** Whether an entry without calls may pass a full {@link ByteWindow}. */
+    synchronized boolean isFullOnlyByBytes() {
+        return entries.size() < limit && inFlightBytes >= window.bytes();
+    }
+
     synchronized long inFlightBytes() {
         return inFlightBytes;
     }

@@ -167,13 +167,15 @@ final class AdmissionTest extends InputPathFixture {
         Pipeline pipeline = new Pipeline(4, new ByteWindow(() -> 0));
         Admission admission =
                 new Admission(new Backlog(4), new InputQueue(NodeConfig.Limits.DEFAULT, 0, () -> 0), pipeline, 4);
-        long nowNanos = TimeUnit.SECONDS.toNanos(4);
+        long nowNanos = TimeUnit.SECONDS.toNanos(8);
         assertThat(admission.room(sink, BURST, 4_096, 0)).isEqualTo(BURST);
         pipeline.add(new EntryId(1, 1), 1 << 20, true, 0);
-        pipeline.onReleased(1, nowNanos);
+        pipeline.onReleased(1, nowNanos / 2);
+        pipeline.add(new EntryId(1, 2), 1 << 20, true, nowNanos / 2);
+        pipeline.onReleased(2, nowNanos);
 
         int admitted = admission.room(sink, BURST, 4_096, nowNanos);
-        pipeline.add(new EntryId(1, 2), admitted * 4_096, true, nowNanos);
+        pipeline.add(new EntryId(1, 3), admitted * 4_096, true, nowNanos);
 
         assertThat(admitted).isEqualTo(96);
         assertThat(admission.room(sink, BURST, 4_096, nowNanos)).isZero();

@@ -135,11 +135,26 @@ class PipelineTest {
 
     @Test
     void aSlowDiskOrAPauseIsNoSlowLink() {
-        replicate(1, 5_000 * MILLISECOND);
+        IntStream.range(0, 3).forEach(i -> pipeline.add(new EntryId(1, ++index), 1_000_000, true, nanos));
+        nanos += 5_000 * MILLISECOND;
+        pipeline.onReleased(index, nanos);
+        assertThat(pipeline.slowLinkBytes(nanos)).isInfinite();
+
         syncNanos = 1_000 * MILLISECOND;
         IntStream.range(0, 20).forEach(i -> replicateMegabyte(2_000));
 
         assertThat(pipeline.slowLinkBytes(nanos)).isInfinite();
+    }
+
+    @Test
+    void idleTimeDoesNotCloseTheWindow() {
+        for (int i = 0; i < 4; i++) {
+            replicateMegabyte(5);
+            nanos += 60_000 * MILLISECOND;
+        }
+        pipeline.add(new EntryId(1, ++index), 2_000_000, true, nanos);
+
+        assertThat(pipeline.isFull()).isFalse();
     }
 
     private void replicateMegabyte(long millis) {
