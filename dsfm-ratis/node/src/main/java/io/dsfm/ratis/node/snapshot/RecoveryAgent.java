@@ -61,8 +61,8 @@ public final class RecoveryAgent {
             Executors.newSingleThreadScheduledExecutor(Daemons.named("recovery"));
     private final ThreadFactory workers = Daemons.named("recovery-worker");
 
-    /** The workers' tasks that may write to the data directory. */
-    private final Set<CompletableFuture<?>> writing = ConcurrentHashMap.newKeySet();
+    /** The workers that may write to the data directory. */
+    private final Set<Thread> writing = ConcurrentHashMap.newKeySet();
 
     private final Queue<Ended> ended = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isTickDue = new AtomicBoolean();
@@ -226,17 +226,15 @@ public final class RecoveryAgent {
     }
 
     private void startWriting(Runnable task) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        writing.add(done);
-        workers.newThread(() -> {
-                    try {
-                        task.run();
-                    } finally {
-                        writing.remove(done);
-                        done.complete(null);
-                    }
-                })
-                .start();
+        Thread worker = workers.newThread(() -> {
+            try {
+                task.run();
+            } finally {
+                writing.remove(Thread.currentThread());
+            }
+        });
+        writing.add(worker);
+        worker.start();
     }
 
     private void handOver(String successor) {
@@ -273,11 +271,15 @@ public final class RecoveryAgent {
         thread.shutdown();
         boolean unused = thread.awaitTermination(STOP_MILLIS, TimeUnit.MILLISECONDS);
         evidence.cancel();
-        writing.add(snapshots.releasedStates.stop());
-        CompletableFuture.allOf(writing.toArray(CompletableFuture<?>[]::new))
+        CompletableFuture<?> computing = snapshots
+                .releasedStates
+                .stop()
                 .exceptionally(failure -> null)
-                .completeOnTimeout(null, STOP_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
+                .completeOnTimeout(null, STOP_MILLIS, TimeUnit.MILLISECONDS);
+        for (Thread worker : writing) {
+            worker.join(STOP_MILLIS);
+        }
+        computing.join();
         jobs.discardCopy();
         jobs.discardReleasedState();
     }
