@@ -80,6 +80,9 @@ public final class RecoveryPlanner {
     /** How long a node stays once it knows that no member has a good copy, so that the others can learn that too. */
     private static final long LINGER_NANOS = 3 * SECOND_NANOS;
 
+    /** How long results wait for a leader's restore if a follower has executed the whole log. */
+    private static final long LEADER_RESTORE_NANOS = 3 * SECOND_NANOS;
+
     private static final long GRACE_NANOS_MIN = 5 * SECOND_NANOS;
 
     /** After this many failed restores of an instance, the node's snapshot may be at fault. */
@@ -142,6 +145,9 @@ public final class RecoveryPlanner {
     private @Nullable MachineCall hungCall;
     private long hungSinceNanos;
     private boolean isHangReported;
+
+    /** Since when the instances have needed a replay or been paused for a restore, or null. */
+    private @Nullable Long restoringSinceNanos;
 
     private long handedOverNanos;
     private int handOvers;
@@ -603,9 +609,14 @@ public final class RecoveryPlanner {
     private void handOverIfUnfit(RecoveryView view, long nowNanos) {
         isHangReported &= view.has(Flag.HUNG);
         MachineCall stuck = view.calls().stuck();
-        if (view.has(Flag.NEEDS_REPLAY) || view.has(Flag.LOADING)) {
+        boolean isRestoring = view.has(Flag.NEEDS_REPLAY) || view.has(Flag.LOADING);
+        restoringSinceNanos = isRestoring ? Objects.requireNonNullElse(restoringSinceNanos, nowNanos) : null;
+        if (restoringSinceNanos != null) {
             // The others may be replaying too. But their snapshots need a leader that writes checkpoints.
-            handOver(each -> needsPeer && each.executedIndex() > 0, view, nowNanos);
+            // And this restore may never end, because the variant that has lost a dispute may also hang.
+            boolean isLong = nowNanos - restoringSinceNanos >= LEADER_RESTORE_NANOS;
+            long least = needsPeer ? 1 : Math.max(1, view.log().lastIndex());
+            handOver(each -> (needsPeer || isLong) && each.executedIndex() >= least, view, nowNanos);
         } else if (stuck != null && !view.has(Flag.LOST_DISPUTE)) {
             // If no follower can finish the call either, the group needs this leader to decide about it.
             handOver(each -> each.executedIndex() >= stuck.index(), view, nowNanos);
