@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  * NodeVersions       the application's versions
  * GroupParts         membership, elections, and the protocols between the nodes
  * RequestParts       from a request to a log entry
- * MaintenanceParts   housekeeping and erasure
+ * MaintenanceParts   recovery, snapshot checks and erasure
  * CallParts          calls between groups
  * AccessParts        callers, tokens, restricted methods and a shard's gate
  * MonitoringParts    metrics and readiness

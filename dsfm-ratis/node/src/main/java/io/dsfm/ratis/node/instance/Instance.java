@@ -770,7 +770,7 @@ public final class Instance implements Runnable {
         wake.signal();
     }
 
-    /** Lets a stopped instance rebuild from the node's newest state, if that still meets its requirement. */
+    /** Lets a stopped instance rebuild from the node's newest state, unless its requirement has changed. Its thread does so in {@link #startRebuild}. */
     public void rebuild(RequiredState met) {
         life.allowRebuild(met);
         wake.signal();

@@ -299,6 +299,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         return rebuilt != null && rebuilt.position() > arbiter.decidedPosition() && arbiter.isAtFallback();
     }
 
+    /** Trusts a rebuilt instance if its outputs lead to the same chain digest as the results, and it is not ahead of them. */
     private void readmit(Instance instance, OutcomeQueue.Rebuilt rebuilt) {
         boolean isWrong = isRebuildWrong[instance.ordinal()];
         isRebuildWrong[instance.ordinal()] = false;

@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.race.Divergence;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.Instance;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +43,44 @@ public final class LocalStates {
         return instances.stream().map(instance -> vote(instance, point)).toList();
     }
 
+    /**
+     * Has the healthy instances take a digest after the first entry from {@code index} on, for the node that asks.
+     *
+     * @param current their votes so far
+     * @param writer takes the digest anyway, for its snapshot
+     * @return the votes to expect: pending for an instance that will take the digest
+     */
+    public List<StateVote> watch(
+            String node, long index, boolean evenIfSlow, List<StateVote> current, @Nullable Instance writer) {
+        List<StateVote> expected = new ArrayList<>(current);
+        for (Instance instance : instances) {
+            if (!current.get(instance.ordinal()).equals(StateVote.NO_SAY)
+                    && instance.isTrusted()
+                    && instance.faults().current() == null) {
+                boolean willVote = instance.equals(writer) || instance.samples.tryWatch(node, index, evenIfSlow);
+                expected.set(instance.ordinal(), willVote ? StateVote.PENDING : StateVote.MISSING);
+                instance.signal();
+            }
+        }
+        return expected;
+    }
+
+    public void unwatch(String node) {
+        instances.forEach(instance -> instance.samples.cancel(node));
+    }
+
+    /** Has the instances take a digest after exactly this entry, unless they have passed it. */
+    public void request(long index, boolean evenIfSlow) {
+        for (Instance instance : instances) {
+            instance.samples.request(index, evenIfSlow);
+            instance.signal();
+        }
+    }
+
+    /**
+     * A trusted instance votes with its digest. That is pending until it reaches the point, and missing if it has passed it without one. An
+     * untrusted instance is missing if it may yet be right and is needed, and otherwise has no say.
+     */
     private StateVote vote(Instance instance, StatePoint point) {
         if (instance.isTrusted()) {
             StateVote vote = instance.samples.vote(point);

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * Captures an instance's state for a portable snapshot, and gets a majority of the voters' instances to confirm it.
  *
  * <ol>
- *   <li>The voters agree to take a digest at an entry that they have not passed, and that the log reaches.
- *   <li>The writer captures its state at that entry, which starts a {@link StatePoll}.
- *   <li>Once the file is written, the job waits for the count.
+ *   <li>This node proposes an entry that no voter has passed. Each voter's instances will take a digest there.
+ *   <li>The writer, the instance that supplies the snapshot, captures its state there. Its digest starts a {@link StatePoll}.
+ *   <li>Once the file is written, {@link SnapshotJob#seal} waits until a majority has the writer's digest.
  * </ol>
  *
  * <p>Threading: the thread of a {@link JobSteps job}, which blocks. The capture runs on the writer's thread.
@@ -63,12 +63,12 @@ final class Confirmation {
     /** How long that attempt waits for lagging voters that execute nothing. */
     private static final long ALL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** After this many proposals, a majority will do. Until then, the snapshot is a chance to compare all voters. */
+    /** So many proposals must reach every answering voter in time, which compares them all. Later ones need only a majority. */
     private static final int ATTEMPTS_FOR_ALL = 4;
 
     private static final int ATTEMPTS_MAX = 32;
 
-    /** Bounds the guess, since the first round trip includes the wait for a silent voter. */
+    /** The most entries by which the first proposal is ahead of the log, because that estimate may include a timeout. */
     private static final long FIRST_LEAD_MAX = 32;
 
     /** A proposal of this index costs no digest, and only shows who is willing. */

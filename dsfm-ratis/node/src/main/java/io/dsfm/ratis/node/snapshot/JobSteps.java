@@ -209,11 +209,10 @@ final class JobSteps {
         };
     }
 
-    /** Captures an instance's state at an entry where a majority can confirm it. */
-    <T> T capture(Instance instance, boolean followsSettlement, Confirmation.Capture<T> task) throws IOException {
-        return states == null
-                ? call(instance, replica -> task.run(replica, origin(instance, replica)))
-                : new Confirmation(execution, states, this, instance, followsSettlement).capture(task);
+    /** Returns null if states are not compared. */
+    @Nullable
+    StateProtocol states() {
+        return states;
     }
 
     /**

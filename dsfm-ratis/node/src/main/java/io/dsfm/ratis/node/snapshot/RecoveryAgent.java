@@ -101,6 +101,7 @@ public final class RecoveryAgent {
         }
     }
 
+    /** Gives the planner a new view. The node calls it every 200 ms, once its start has restored a state or given up. */
     public void tick() {
         if (!isTickDue.getAndSet(true)) {
             post(this::turn);

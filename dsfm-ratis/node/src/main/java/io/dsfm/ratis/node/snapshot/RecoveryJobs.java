@@ -74,7 +74,7 @@ final class RecoveryJobs {
         this.peers = peers;
     }
 
-    /** Runs a job that was planned after this many {@link SnapshotLoader#installations}. */
+    /** Runs a job. A restore is skipped if {@link SnapshotLoader#installations} has changed since the job was planned. */
     JobResult run(RecoveryAction.Job job, long installations) {
         try {
             return job instanceof RecoveryAction.ReleasedStateJob

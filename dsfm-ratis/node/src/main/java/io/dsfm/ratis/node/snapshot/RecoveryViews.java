@@ -60,7 +60,8 @@ record RecoveryViews(
                         Dissent::instance, each -> each.result().sequence()));
         addExecutionFlags(flags);
         RecoveryView.Calls calls = new RecoveryView.Calls(execution.stuckCall(), hungAfterRelease());
-        // Before and after, so that no half of a restore passes for a node without a trusted instance.
+        // Read before and after the instances. Otherwise a restore that starts or ends meanwhile would look like a node
+        // without a trusted instance.
         set(flags, Flag.LOADING, wasLoading || execution.isLoading());
 
         boolean isHealthy = instances.stream().allMatch(InstanceView::isTrusted)

@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.FrozenReplica;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.base.replica.SnapshotHeader;
+import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.JobSteps.ObsoleteException;
@@ -150,11 +151,17 @@ final class SnapshotJob {
         }
     }
 
+    /** Captures the state at an entry where a majority can confirm it. The votes become the draft's validity, which {@link #seal} awaits. */
     private <T> T capture(Instance instance, Confirmation.Capture<T> task) throws IOException {
-        return steps.capture(instance, store.precedesSettlement(), (replica, origin) -> {
+        boolean followsSettlement = store.precedesSettlement();
+        Confirmation.Capture<T> asWriter = (replica, origin) -> {
             writer = instance;
             return task.run(replica, origin);
-        });
+        };
+        StateProtocol states = steps.states();
+        return states == null
+                ? steps.call(instance, replica -> asWriter.run(replica, steps.origin(instance, replica)))
+                : new Confirmation(execution, states, steps, instance, followsSettlement).capture(asWriter);
     }
 
     /** Returns the instance whose state was captured, or null. */
@@ -315,7 +322,7 @@ final class SnapshotJob {
         return new ObsoleteException(reason);
     }
 
-    /** Fsyncs the file, and waits until it may be published. */
+    /** Fsyncs the file, and waits until its entries are committed and it is valid. If it is invalid, this throws, and the snapshot is tried again. */
     SnapshotHandle seal(Draft draft) throws IOException {
         steps.report(() -> "syncing and checksumming the snapshot");
         SnapshotHandle sealed = store.seal(draft.file());

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The small files in a data directory: how each is checked, and what happens if it is damaged. Their owners only parse and format
- * the content. A write is atomic and durable, except for the files that their owners overwrite in place.
+ * The small files in a data directory, with each file's checksum and what happens if it is damaged. The class that owns a file parses
+ * and repairs it. A write is atomic and durable, except for the files that their owners overwrite in place.
  *
  * <p>Threading: any thread that may block. The owner orders the writes to its file.
  */
@@ -67,9 +67,9 @@ public enum SmallFile {
         /** The node runs without it, but cannot learn the content again. */
         IGNORE_UNTIL_COPIED("It is ignored. Copy it from another node."),
         /** The content could only spare the node a precaution. */
-        ASSUME_WORST("The node assumes the worst."),
-        /** Only its existence matters. */
-        STILL_MARKS("It still counts."),
+        ASSUME_WORST("The node assumes an unclean shutdown."),
+        /** A marker, which takes effect even if its content is unreadable. */
+        STILL_MARKS("The marker still takes effect."),
         /** The node has the content elsewhere. */
         REWRITE("It is written again."),
         /** The other nodes have the content, so a single node cannot start. */

@@ -13,7 +13,7 @@ public record StateVote(Kind kind, long digest) {
         PENDING,
         /** The instance has no digest of this point, but may vote at a later one. */
         MISSING,
-        /** The instance is quarantined. */
+        /** The instance has shown a fault, or can be spared. */
         NO_SAY
     }
 

@@ -14,18 +14,21 @@ import org.jspecify.annotations.Nullable;
  * TRUSTED, OFFERED   diverges, or its state cannot be kept        QUARANTINED
  * LAGGING            its call ends                                REBUILDING, with its own state
  * LAGGING            the group cannot wait for its call           QUARANTINED
+ * LAGGING            its entry is not committed                   STOPPED
  * QUARANTINED        its thread notices                           STOPPED
  * any                throws, loses its process, lacks a version   STOPPED
  * any                contradicts a checkpoint                     STOPPED
- * STOPPED            restores a state from after its fault        REBUILDING
+ * STOPPED            restores the state that it requires          REBUILDING
  * REBUILDING         catches up, or is needed for results         OFFERED
  * OFFERED            its outputs match the results                TRUSTED
+ * OFFERED            the arbiter rejects it                       QUARANTINED
  * any                the whole node starts to restore a state     RESTORING
  * any, restored      the node continues from that state           TRUSTED
  * any                the node continues without it                STOPPED
  * </pre>
  *
- * <p>An event in any other state has been overtaken by another thread's, and changes nothing.
+ * <p>An event in any other state has lost a race with another thread, and leaves the state unchanged. The manual calls an instance
+ * quarantined in QUARANTINED and STOPPED alike.
  *
  * <p>Only this class says whether an instance is trusted. The arbiter reports its findings here, and learns of the instance's own
  * events in the order of its outcomes. Which outcomes it {@linkplain io.dsfm.ratis.core.race.Arbiter#isCounted counts} follows from that.

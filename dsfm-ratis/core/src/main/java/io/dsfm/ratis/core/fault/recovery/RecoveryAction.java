@@ -5,7 +5,7 @@ import io.dsfm.ratis.core.base.log.Input;
 
 /** What the {@link RecoveryPlanner} has its node do. */
 public sealed interface RecoveryAction {
-    /** An action that takes time. It must end in {@link RecoveryPlanner#onEnded}, with {@code Done} unless it says otherwise. */
+    /** An asynchronous action. Its result goes to {@link RecoveryPlanner#onEnded}: {@code Done}, {@code Failed}, or one that the job names. */
     sealed interface Job extends RecoveryAction {}
 
     /** A job that leads to the state after the last released result. */
@@ -41,9 +41,10 @@ public sealed interface RecoveryAction {
     /** Saves the states that have lost a dispute. */
     record SaveEvidence() implements RecoveryAction {}
 
-    /** Takes a snapshot, whose state a majority confirms. An instance waits for it, or else it replaces an unusable one. */
+    /** Takes a confirmed snapshot, for which a stopped instance waits if {@code isAwaited}. Only a later view shows whether it exists. */
     record TakeSnapshot(boolean isAwaited) implements Job {}
 
+    /** Transfers leadership. */
     record HandOver(String successor) implements RecoveryAction {}
 
     // The whole node
@@ -94,10 +95,10 @@ public sealed interface RecoveryAction {
     /** Gives the refused snapshots another chance. */
     record ForgetRefusals() implements RecoveryAction {}
 
-    /** Lets a starting node run until a member supplies a state. After damage, its start counts as complete. */
+    /** Lets a starting node run without a state until it fetches a snapshot. If {@code isDamaged}, its startup counts as complete. */
     record StartWithoutState(boolean isDamaged) implements Job {}
 
-    /** Ends a start that has not restored its own state. */
+    /** Completes a startup that could not restore the node's own state, or fails it unless {@code hasState}. */
     record EndStart(boolean hasState) implements RecoveryAction {}
 
     /** Stops the node, because the snapshots of all members are damaged. */
@@ -116,7 +117,7 @@ public sealed interface RecoveryAction {
 
     record FetchReleasedState(String node, EntryId entry) implements ReleasedStateJob {}
 
-    /** Restores all instances from the fetched state, which agrees with the choices through {@code choiceIndex}. */
+    /** Like {@link Restore}, from the fetched state, which agrees with the choices through {@code choiceIndex}. */
     record RestoreReleasedState(Input.Checkpoint result, long digest, long choiceIndex) implements ReleasedStateJob {}
 
     record DiscardReleasedState() implements RecoveryAction {}

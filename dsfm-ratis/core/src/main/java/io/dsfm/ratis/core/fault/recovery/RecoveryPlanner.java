@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides how a node gets its instances back: from a {@link RecoveryView} and the time, it returns the next {@link RecoveryAction}s.
  *
- * <p>A stopped instance is rebuilt on its own if the node has a state from after its fault. A healthy instance takes that snapshot
- * first. If there is none, or the group has chosen other outputs, the whole node is restored, with one job in each phase:
+ * <p>A stopped instance is rebuilt alone, from a snapshot that a trusted instance takes after the fault. The whole node is restored if no
+ * instance can be rebuilt that way, if all hang in a call that another node has finished, or if a decision requires a replay. Each phase
+ * runs one job:
  *
  * <pre>
  * phase            job                                    next
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Every phase can also return to IDLE, and no other transition is accepted. A snapshot waits for the next result, which may
- * wait for the stopped instance, so a {@link ReleasedStatePlanner} runs beside these phases. A leader that cannot serve hands over meanwhile.
+ * wait for the stopped instance, so a {@link ReleasedStatePlanner} runs beside these phases. Meanwhile, a leader that cannot serve
+ * transfers leadership.
  *
  * <p>Threading: one thread.
  */
@@ -66,7 +68,7 @@ public final class RecoveryPlanner {
         }
     }
 
-    /** Spaces the attempts to hand over. A follower that has been silent for as long is no successor. */
+    /** The least time between two leadership transfers. A follower that has been silent this long is not chosen. */
     public static final long HAND_OVER_NANOS = 500_000_000L;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -77,7 +79,7 @@ public final class RecoveryPlanner {
     /** How long a member may take for its snapshot. */
     private static final long SOURCE_NANOS = 600 * SECOND_NANOS;
 
-    /** How long a node stays once it knows that no member has a good copy, so that the others can learn that too. */
+    /** How long a node delays its exit once all members' snapshots are known to be damaged, so that the members can learn that too. */
     private static final long LINGER_NANOS = 3 * SECOND_NANOS;
 
     /** How long results wait for a leader's restore if a follower has executed the whole log. */
@@ -302,7 +304,7 @@ public final class RecoveryPlanner {
         }
     }
 
-    /** Until a snapshot follows a choice or a refused one, each restart repeats the replay, and a new member may get no snapshot. */
+    /** Replaces a latest snapshot that is unusable. Otherwise each restart repeats the replay, and a new member may get no snapshot. */
     private void renewSnapshot(RecoveryView view, long nowNanos) {
         boolean isOutdated = choiceIndex > Math.max(0, view.stored().latestIndex())
                 || view.has(Flag.LATEST_REFUSED)
@@ -369,15 +371,15 @@ public final class RecoveryPlanner {
     // Restoring the whole node
 
     private void beginAttempt(long neededIndex, RecoveryView view, long nowNanos) {
-        // After a failed restore, a newer state may fare better. For damage, a stored one will do, and needs no
-        // majority.
+        // After a failed restore, ask for a new snapshot. After mere damage, a member's existing one will do, and needs
+        // no new confirmation.
         boolean needsNewer =
                 view.has(Flag.UNLOADED) && (hasRefused || !view.has(Flag.LATEST_DAMAGED)) && !isBlockingSnapshots(view);
         long leastIndex = needsNewer ? view.log().committedIndex() : oldestUsableCopy(view);
         attempt = new Attempt(
                 neededIndex, Math.max(Math.max(1, neededIndex), Math.max(choiceIndex, leastIndex)), nowNanos);
 
-        // A node whose instances have all stopped, and whose snapshots are damaged, is like one that has started so.
+        // If all instances have stopped and the latest snapshot is damaged, look for an intact one, as at startup.
         boolean mayHaveNoneIntact = view.instances().stream().allMatch(InstanceView::isStopped)
                 && !view.has(Flag.UNLOADED)
                 && view.has(Flag.LATEST_DAMAGED)

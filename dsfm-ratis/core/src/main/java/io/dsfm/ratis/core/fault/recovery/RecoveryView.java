@@ -84,8 +84,8 @@ public record RecoveryView(
     /**
      * The last entries of snapshots, or {@link RequiredState#INITIAL_INDEX} for none.
      *
-     * @param usableIndex the newest that is not damaged, refused or revoked
-     * @param oldestCopyIndex the oldest that another member could supply, if the log is to continue from it
+     * @param usableIndex the newest that is not damaged, refused or revoked. A healthy node does not check, and gives its latest
+     * @param oldestCopyIndex the oldest that a fetched snapshot may be, so that this node's log continues from it
      */
     public record Stored(long latestIndex, long usableIndex, long oldestCopyIndex) {}
 
@@ -146,7 +146,7 @@ public record RecoveryView(
         return has(Flag.LOG_GAP) || isOutvotedAt(index) ? NO_STATE : index;
     }
 
-    /** Whether all instances lost at this very entry. An unconfirmed snapshot of version 1.1 then has the losing state. */
+    /** Whether all instances were outvoted at this entry. Version 1.1 did not confirm snapshots, so one of this entry may hold the wrong state. */
     private boolean isOutvotedAt(long index) {
         return index > 0
                 && !has(Flag.NEEDS_REPLAY)

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * The part of the {@link RecoveryPlanner} for an instance that the next result needs. That instance gets the state after the last
- * released result. Under {@code agree:N}, its own node computes that state. Under {@code majority}, the other voters do:
+ * released result. A node with several instances computes that state itself. A node with one, under {@code majority}, fetches it from the
+ * other voters:
  *
  * <pre>
  * phase        job
@@ -96,7 +97,7 @@ final class ReleasedStatePlanner {
                 : view.has(Flag.LACKS_MAJORITY) && needsPeer;
     }
 
-    /** An instance that has thrown in a later call may still supply the outputs before it, which its quarantine has discarded. */
+    /** An instance that threw in a later call can still recompute the earlier unreleased outputs, which its quarantine has discarded. */
     private boolean canHelp(InstanceView instance, RecoveryView view, long nowNanos) {
         boolean isFirst = !point.equals(given.get(instance.ordinal()));
         long released = point.result().sequence();

@@ -9,7 +9,7 @@ public record RequiredState(Kind kind, long leastIndex) {
     public enum Kind {
         /** Its outputs were not wrong, so any state will do. */
         ANY,
-        /** A replay would meet its fault again, so it needs another instance's state from after that. */
+        /** A replay would repeat the fault, so the instance needs a snapshot from after the faulty entry. */
         AFTER_FAULT,
         /** It contradicts a checkpoint, and the arbiter has yet to see why. */
         UNDECIDED,

@@ -11,12 +11,12 @@ import io.dsfm.ratis.node.group.state.StateMessages.Reply;
 import io.dsfm.ratis.node.group.state.StateMessages.Request;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.LocalStates;
 import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.proto.Peer.StatePoll.Effort;
 import io.dsfm.ratis.proto.Peer.StatePoll.Purpose;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
@@ -37,6 +37,7 @@ public final class StateProtocol {
     private final Leadership leadership;
     private final PeerNetwork network;
     private final Execution execution;
+    private final LocalStates states;
     private final StateJudge judge;
 
     /** Whether the last snapshot lacked votes, so that the next one needs the leader's too. */
@@ -50,6 +51,7 @@ public final class StateProtocol {
         this.leadership = leadership;
         this.network = network;
         this.execution = leadership.execution();
+        this.states = execution.release().states();
         this.judge = new StateJudge(
                 leadership, (purpose, point) -> poll(new Request(purpose, point, Effort.NOBODY)), decisions);
     }
@@ -134,12 +136,9 @@ public final class StateProtocol {
             case WATCH -> {
                 return watch(from, request, null);
             }
-            case UNWATCH -> execution.instances().forEach(instance -> instance.samples.cancel(from));
+            case UNWATCH -> states.unwatch(from);
             case SNAPSHOT, DISPUTE -> {
-                for (Instance instance : execution.instances()) {
-                    instance.samples.request(point.index(), isWorthPause(request));
-                    instance.signal();
-                }
+                states.request(point.index(), isWorthPause(request));
                 if (request.purpose() == Purpose.SNAPSHOT || !from.equals(self)) {
                     judge.examine(point);
                 }
@@ -153,23 +152,12 @@ public final class StateProtocol {
         return new Reply(lastIndex, execution.leastAdvanced().progress().index(), votes, isForecast);
     }
 
-    /** The snapshot's writer need not watch for the entry, because it takes the digest anyway. */
     private Reply watch(String from, Request request, @Nullable Instance writer) {
         // A digest at a later entry would be wasted.
         long index = execution.feed().lastIndex() > request.point().index()
                 ? Long.MAX_VALUE
                 : request.point().index();
-        List<StateVote> votes = new ArrayList<>(votes(request.point()));
-        for (Instance instance : execution.instances()) {
-            if (!votes.get(instance.ordinal()).equals(StateVote.NO_SAY)
-                    && instance.isTrusted()
-                    && instance.faults().current() == null) {
-                boolean willVote =
-                        instance.equals(writer) || instance.samples.tryWatch(from, index, isWorthPause(request));
-                votes.set(instance.ordinal(), willVote ? StateVote.PENDING : StateVote.MISSING);
-                instance.signal();
-            }
-        }
+        List<StateVote> votes = states.watch(from, index, isWorthPause(request), votes(request.point()), writer);
         return reply(execution.feed().lastIndex(), votes, true);
     }
 
@@ -177,7 +165,7 @@ public final class StateProtocol {
     private List<StateVote> votes(StatePoint point) {
         return execution.release().checkpoints().hasLostChoice()
                 ? Collections.nCopies(execution.instances().size(), StateVote.NO_SAY)
-                : execution.release().states().votes(point);
+                : states.votes(point);
     }
 
     private boolean isWorthPause(Request request) {

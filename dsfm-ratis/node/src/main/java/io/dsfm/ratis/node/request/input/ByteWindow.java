@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The bytes that the group replicates in about half a second. More would only queue on a slow link, in front of every later call.
- * Like TCP's window, it doubles with each round trip until the link is the limit.
+ * Limits the bytes in flight to what the group replicates in about half a second. On a slow link, more would only delay later calls.
+ * It grows like TCP's slow start, until the link is saturated.
  *
  * <p>Threading: one thread at a time.
  */
@@ -15,7 +15,7 @@ final class ByteWindow {
     /** How long a link counts as slow after it has last delayed a full window. */
     static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** An entry can wait for two fsyncs on each of two nodes. That time is no queue, so it lengthens the period. */
+    /** An entry can wait for two fsyncs on each of two nodes. That is not queuing on the link, so it is added to the period. */
     private static final int FSYNCS_PER_ENTRY = 4;
 
     /** The rate that is assumed until a higher one is measured. */
@@ -34,7 +34,7 @@ final class ByteWindow {
         this.syncNanos = syncNanos;
     }
 
-    /** Records the release of an entry, which was one of {@code inFlightBytes}. */
+    /** Records the release of an entry. {@code inFlightBytes} includes it. */
     void onReleased(int entryBytes, long inFlightBytes, long latencyNanos, long nowNanos) {
         periodNanos = PERIOD_NANOS + FSYNCS_PER_ENTRY * (double) syncNanos.getAsLong();
         if (latencyNanos > periodNanos && inFlightBytes >= bytes()) {
