@@ -209,7 +209,7 @@ final class JobSteps {
         };
     }
 
-    /** Returns null if states are not compared. */
+    /** Returns null only in tests without a group. */
     @Nullable
     StateProtocol states() {
         return states;
