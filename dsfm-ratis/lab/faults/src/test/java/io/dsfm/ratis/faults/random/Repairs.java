@@ -43,6 +43,7 @@ record Repairs(Plan plan, Hosts hosts, Coverage coverage, Consumer<Violation> re
                 mayBeStopped(node, event.message()) || mayLackState(node) || hasStarved(node);
             case Coverage.NODE_REBUILT ->
                 hasOnlyBuggyVariants(node)
+                        || (hasBuggyVariant(node) && mayLackState(node))
                         || isDisputed()
                         || spreadsThroughSnapshots()
                         || disk.isDamaged()
@@ -91,6 +92,10 @@ record Repairs(Plan plan, Hosts hosts, Coverage coverage, Consumer<Violation> re
 
     private boolean hasBug(String node, String variant) {
         return plan.bugs().stream().anyMatch(bug -> bug.affects(node, variant));
+    }
+
+    private boolean hasBuggyVariant(String node) {
+        return plan.layout().variantsOn(node).stream().anyMatch(variant -> hasBug(node, variant));
     }
 
     private boolean hasOnlyBuggyVariants(String node) {
