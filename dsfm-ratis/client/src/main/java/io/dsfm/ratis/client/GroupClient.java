@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * and the group deduplicates them.
  *
  * <p>Threading: thread-safe. Futures complete on the client's I/O thread (or on a {@link ClientThreads} thread), so
- * continuations must not block.
+ * continuations must not block. A continuation may make further calls, which never block there. If it waits for one, it gets an
+ * {@link IllegalStateException}.
  *
  * <p>Failure: a future fails with one of these exceptions.
  *
@@ -67,7 +68,7 @@ public interface GroupClient extends AutoCloseable {
 
     /**
      * Submits an input with the default deadline. The future completes with the final result, never with a provisional
-     * one. Blocks while {@link ClientOptions#window()} requests are in flight.
+     * one. Blocks while {@link ClientOptions#window()} requests are in flight, except in a continuation.
      *
      * <p>Cancelling the future, or completing it with {@code orTimeout}, does not withdraw the request.
      *

@@ -2,7 +2,6 @@ package io.dsfm.ratis.client;
 
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: immutable apart from the future's state, {@link #isProbe}, {@link #page} and {@link #backoff}.
  */
-final class PendingQuery extends CompletableFuture<byte[]> {
+final class PendingQuery extends ClientFuture<byte[]> {
 
     final byte[] query;
     final String voucher;

@@ -38,6 +38,7 @@ final class PipelinedClient implements GroupClient {
     private final Transport transport;
     private final EventLoopGroup eventLoops;
     private final EventLoop eventLoop;
+    private final CallbackWatch callbacks;
     private final SubmitQueue queue;
     private final ClientAgent agent;
     private final Runnable drain;
@@ -49,6 +50,7 @@ final class PipelinedClient implements GroupClient {
         this.transport = transport;
         eventLoops = transport.eventLoops(1, "dsfm-client-" + options.clientId());
         eventLoop = eventLoops.next();
+        callbacks = new CallbackWatch(eventLoop);
         queue = new SubmitQueue(options.window());
         agent = new ClientAgent(transport, eventLoop, options, queue, IDS.nextLong());
         drain = agent::onQueued;
@@ -84,8 +86,9 @@ final class PipelinedClient implements GroupClient {
 
     @Override
     public CompletableFuture<Long> ready() {
-        CompletableFuture<Long> opening = new CompletableFuture<>();
+        ClientFuture<Long> opening = new ClientFuture<>();
         long deadlineNanos = ClientClock.after(options.deadline());
+        callbacks.guard(opening, deadlineNanos);
         if (!tryExecute(() -> agent.await(opening, deadlineNanos))) {
             opening.completeExceptionally(RefusedException.closed());
         }
@@ -121,6 +124,7 @@ final class PipelinedClient implements GroupClient {
     }
 
     private Request submit(Request request) {
+        request.guardWith(callbacks);
         boolean hasPermit = queue.tryReserve() || awaitPermit(request, false);
         if (hasPermit) {
             enqueue(request);
@@ -141,8 +145,8 @@ final class PipelinedClient implements GroupClient {
     /** Waits for room in the window. Returns false after failing the request. */
     private boolean awaitPermit(Request request, boolean endsOnSilence) {
         if (eventLoop.inEventLoop()) {
-            throw new IllegalStateException(
-                    "window is full, and the client's own thread must not wait: window=" + options.window());
+            overdraw(); // only this thread can make room
+            return true;
         }
         try {
             long leftNanos;
@@ -198,6 +202,7 @@ final class PipelinedClient implements GroupClient {
         if (!queue.tryReserve()) {
             return null;
         }
+        request.eventLoop = eventLoop;
         enqueue(request);
         return request;
     }
@@ -231,6 +236,9 @@ final class PipelinedClient implements GroupClient {
     }
 
     PendingQuery ask(PendingQuery question) {
+        if (question.eventLoop == null) { // a sharded client has guarded its own
+            callbacks.guard(question, question.deadlineNanos);
+        }
         if (!tryExecute(() -> agent.ask(question))) {
             question.completeExceptionally(RefusedException.closed());
         }

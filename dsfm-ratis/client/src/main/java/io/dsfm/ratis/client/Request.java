@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNullElse;
 import io.dsfm.ratis.proto.InputTiming;
 import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.wire.RateLimitedWarning;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,7 +17,7 @@ import org.slf4j.event.Level;
  *
  * <p>Threading: confined to the client's event loop once it is queued.
  */
-final class Request extends CompletableFuture<Result> {
+final class Request extends ClientFuture<Result> {
 
     /** Marks a request that is not numbered yet. Real numbers are higher. */
     static final long NO_NUMBER = 0;
@@ -60,7 +59,7 @@ final class Request extends CompletableFuture<Result> {
     final Release release;
 
     /** Completes with the first released result, which may be provisional; null unless the caller asked for it. */
-    private @Nullable CompletableFuture<Result> released;
+    private @Nullable ClientFuture<Result> released;
 
     /** Links the requests in the {@link SubmitQueue}; null outside it. */
     @Nullable
@@ -120,8 +119,16 @@ final class Request extends CompletableFuture<Result> {
 
     /** Adds a future for the first released result. Call it once, before the request is queued. */
     Submission newSubmission() {
-        released = new CompletableFuture<>();
+        released = new ClientFuture<>();
         return new Submission(released, this);
+    }
+
+    /** Guards both futures. */
+    void guardWith(CallbackWatch callbacks) {
+        callbacks.guard(this, deadlineNanos);
+        if (released != null) {
+            callbacks.guard(released, deadlineNanos);
+        }
     }
 
     void onProvisional(Result result) {

@@ -28,7 +28,7 @@ final class ShardRouter {
     private final int window;
 
     /** Bounds the inputs without a route. Any other input has room in its shard's window before it waits here. */
-    private final Semaphore unroutedInputs;
+    private final SubmitQueue.Permits unroutedInputs;
 
     private final Semaphore unroutedQueries = new Semaphore(QueryTracker.LIMIT);
     /** Counts a call from before it is queued until after it has been handed on. */
@@ -59,7 +59,7 @@ final class ShardRouter {
     ShardRouter(ShardMap map, ClientOptions options, Transport transport, EventLoop eventLoop) {
         this.eventLoop = eventLoop;
         window = options.window();
-        unroutedInputs = new Semaphore(window);
+        unroutedInputs = new SubmitQueue.Permits(window);
         alarm = new Alarm(eventLoop, this::expire);
         survey = new ShardSurvey(map.size(), eventLoop, this::drain);
         links = IntStream.range(0, map.size())
@@ -110,8 +110,8 @@ final class ShardRouter {
     /** Returns false after failing the request. */
     private boolean awaitRoom(Request request) {
         if (eventLoop.inEventLoop()) {
-            throw new IllegalStateException(
-                    "window is full, and the client's own thread must not wait: window=" + window);
+            unroutedInputs.reduce(1); // only this thread can make room
+            return true;
         }
         try {
             if (unroutedInputs.tryAcquire(request.deadlineNanos - ClientClock.nanos(), TimeUnit.NANOSECONDS)) {

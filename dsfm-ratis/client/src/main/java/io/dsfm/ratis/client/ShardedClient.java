@@ -38,6 +38,7 @@ public final class ShardedClient implements AutoCloseable {
     private final ClientOptions options;
     private final EventLoopGroup eventLoops;
     private final EventLoop eventLoop;
+    private final CallbackWatch callbacks;
     private final ShardRouter router;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -47,6 +48,7 @@ public final class ShardedClient implements AutoCloseable {
         names = map.names();
         eventLoops = SocketTransport.INSTANCE.eventLoops(1, "dsfm-shards-" + options.clientId());
         eventLoop = eventLoops.next();
+        callbacks = new CallbackWatch(eventLoop);
         router = new ShardRouter(map, options, new SharedLoops(eventLoops), eventLoop);
     }
 
@@ -99,8 +101,10 @@ public final class ShardedClient implements AutoCloseable {
 
     /** Finds the name of the shard that owns an encoded input or query, within the default deadline. */
     public CompletableFuture<String> shardOf(byte[] call) {
-        CompletableFuture<String> name = new CompletableFuture<>();
-        router.find(call, ClientClock.after(options.deadline()), shard -> name.complete(names.get(shard)), name);
+        ClientFuture<String> name = new ClientFuture<>();
+        long deadlineNanos = ClientClock.after(options.deadline());
+        callbacks.guard(name, deadlineNanos);
+        router.find(call, deadlineNanos, shard -> name.complete(names.get(shard)), name);
         return name;
     }
 
@@ -119,6 +123,7 @@ public final class ShardedClient implements AutoCloseable {
     public CompletableFuture<Result> submit(byte[] input, SubmitOptions submit) {
         Duration deadline = requireNonNullElse(submit.deadline(), options.deadline());
         Request request = new Request(input, submit, ClientClock.after(deadline));
+        request.guardWith(callbacks);
         router.submit(input, request);
         return request;
     }
@@ -141,6 +146,7 @@ public final class ShardedClient implements AutoCloseable {
     private CompletableFuture<byte[]> query(byte[] query, Duration deadline, String voucher) {
         PendingQuery question =
                 new PendingQuery(requireNonNull(query, "query"), voucher, null, ClientClock.after(deadline));
+        callbacks.guard(question, question.deadlineNanos);
         router.find(query, question.deadlineNanos, shard -> router.client(shard).ask(question), question);
         return question;
     }

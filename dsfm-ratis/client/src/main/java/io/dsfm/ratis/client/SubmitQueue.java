@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: any thread adds; the event loop drains and releases permits.
  *
- * <p>Invariants: every queued request holds a permit, so the queue never exceeds the window.
+ * <p>Invariants: every queued request holds a permit, so only calls from callbacks can make the queue exceed the window.
  */
 final class SubmitQueue {
 
@@ -25,7 +25,7 @@ final class SubmitQueue {
     /** Set once, when the queue stops accepting requests. */
     private volatile @Nullable Supplier<GroupClientException> ended;
 
-    private static final class Permits extends Semaphore {
+    static final class Permits extends Semaphore {
         private static final long serialVersionUID = 1;
 
         Permits(int window) {

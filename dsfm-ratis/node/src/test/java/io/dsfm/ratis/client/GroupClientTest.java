@@ -1,6 +1,7 @@
 package io.dsfm.ratis.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -127,23 +128,63 @@ class GroupClientTest {
     }
 
     @Test
-    void doesNotBlockItsOwnThread() {
-        client.ready().join();
-        group.lead(null); // an answer that is already there would run the callback on this thread
-        CompletableFuture<Integer> submitted = client.query(new byte[1]).thenApply(answer -> {
-            int count = 0;
-            while (client.trySubmit(new byte[1]) != null) {
-                count++;
+    void completesACallFromACallbackWhileTheWindowIsFull() {
+        CompletableFuture<Result> chained = inCallback(() -> {
+            for (int i = 0; i < 1_000; i++) {
+                assertThat(client.trySubmit(new byte[1])).isNotNull();
             }
-            assertThatThrownBy(() -> client.submit(new byte[1]))
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("window=1000");
-            return count;
+            assertThat(client.trySubmit(new byte[1])).isNull();
+            return client.submit(new byte[1]);
         });
 
-        group.lead(node);
+        assertThat(chained.join().requestNumber()).isEqualTo(1_001);
+    }
 
-        assertThat(submitted.join()).isEqualTo(1_000);
+    @Test
+    void refusesAWaitInACallback() {
+        List<Supplier<CompletableFuture<?>>> calls = List.of(
+                () -> client.submit(new byte[1]),
+                () -> client.submit(new byte[1]).thenApply(Result::reply),
+                () -> client.submit(new byte[1], Release.GROUP).released(),
+                () -> client.query(new byte[1]),
+                client::ready);
+
+        CompletableFuture<Result> later = inCallback(() -> {
+            for (var call : calls) {
+                assertThatThrownBy(call.get()::join).isInstanceOf(IllegalStateException.class);
+                assertThatThrownBy(call.get()::get).isInstanceOf(IllegalStateException.class);
+            }
+            return client.submit(new byte[1]);
+        });
+
+        assertThat(later).succeedsWithin(DEADLINE);
+    }
+
+    @Test
+    void letsACallbackWaitForAnotherClient() {
+        var options = new ClientOptions(List.of(node.hostPort()), FakeGroup.NAME, 6, 10, DEADLINE);
+        try (GroupClient other = GroupClient.connect(options)) {
+            assertThat(inCallback(() -> completedFuture(other.submit(new byte[1]).join())))
+                    .succeedsWithin(DEADLINE);
+        }
+    }
+
+    @Test
+    void endsAnIndirectWaitInACallbackAfterTheDeadline() {
+        CompletableFuture<Void> blocked = inCallback(() -> completedFuture(
+                CompletableFuture.allOf(client.submit(new byte[1], Duration.ofMillis(10)))
+                        .join()));
+
+        assertThat(blocked).failsWithin(DEADLINE).withThrowableThat().withMessageContaining("a callback blocked");
+        assertThat(client.submit(new byte[1]).join().sequence()).isEqualTo(1);
+    }
+
+    private <T> CompletableFuture<T> inCallback(Supplier<CompletableFuture<T>> callback) {
+        client.ready().join();
+        group.lead(null); // an answer that is already there would run the callback on this thread
+        CompletableFuture<T> result = client.query(new byte[1]).thenCompose(answer -> callback.get());
+        group.lead(node);
+        return result;
     }
 
     @Test

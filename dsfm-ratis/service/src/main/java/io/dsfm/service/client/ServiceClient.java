@@ -183,7 +183,7 @@ public final class ServiceClient {
 
     private static <T> CompletableFuture<Object> decodeLater(
             CompletableFuture<T> pending, Function<T, Object> decoder) {
-        CompletableFuture<Object> decoded = new CompletableFuture<>();
+        CompletableFuture<Object> decoded = pending.newIncompleteFuture(); // keeps its guard against a deadlock
         var unused = pending.whenComplete((value, failure) -> {
             boolean wasCompleting = IS_COMPLETING.get();
             IS_COMPLETING.set(true);
