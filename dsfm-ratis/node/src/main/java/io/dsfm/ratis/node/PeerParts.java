@@ -40,6 +40,7 @@ import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.Termination;
 import java.nio.file.Path;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
@@ -70,6 +71,9 @@ final class PeerParts {
 
     private final ScheduledExecutorService executor =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("peering"));
+
+    /** Writes small files for the tick thread, which must keep sending reports while the disk is slow or hangs. */
+    final ExecutorService fileWriter = Executors.newSingleThreadExecutor(Daemons.named("file-writer"));
 
     PeerParts(
             StoredState stored,
@@ -135,7 +139,7 @@ final class PeerParts {
                 sender, log, execution, lease, config.timeouts().electionMax());
         removal = new RemovalProtocol(sender, members, membership, division, hasLease);
 
-        rivals = new Rivals(config, directory, members::contains, () -> catchUp.leaderId() != null, fatal);
+        rivals = new Rivals(config, directory, fileWriter, members::contains, () -> catchUp.leaderId() != null, fatal);
         snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);
         fallbacks = new FallbackProtocol(node, members, network, log, execution);
         execution.release().fallbacks().connect(fallbacks);
@@ -157,6 +161,8 @@ final class PeerParts {
     void close() {
         executor.shutdownNow();
         Termination.await("peering", executor);
+        fileWriter.shutdown();
+        Termination.await("file-writer", fileWriter);
         membership.close();
         snapshotPolls.close();
         guard.close();

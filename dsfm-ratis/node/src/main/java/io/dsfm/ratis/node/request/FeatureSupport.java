@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -33,6 +34,7 @@ final class FeatureSupport {
     private static final String COMMENT = "# The members that supported idempotency keys when they last connected.\n";
 
     private final Path directory;
+    private final Executor writer;
     private final FeatureLevel level;
 
     /** The files are named after the first feature that had one. Earlier versions read and write them too. */
@@ -47,6 +49,7 @@ final class FeatureSupport {
     /**
      * Reads the file, if there is one.
      *
+     * @param writer runs the writes of the file, in order
      * @param others the other members, including one that is being added
      * @param declared the feature level in a node's last handshake; empty if there was none since this node started
      * @param isConnected whether the link to a node is up
@@ -54,12 +57,14 @@ final class FeatureSupport {
      */
     FeatureSupport(
             Path directory,
+            Executor writer,
             FeatureLevel level,
             Supplier<List<String>> others,
             Function<String, Optional<FeatureLevel>> declared,
             Predicate<String> isConnected,
             BooleanSupplier isUsed) {
         this.directory = directory;
+        this.writer = writer;
         this.level = level;
         this.suffix = level == FeatureLevel.KEYS ? "" : "-" + level.number();
         this.others = others;
@@ -128,6 +133,10 @@ final class FeatureSupport {
         remembered = supporting;
         String text =
                 COMMENT + supporting.stream().sorted().map(node -> node + "\n").collect(Collectors.joining());
+        writer.execute(() -> write(text));
+    }
+
+    private void write(String text) {
         try {
             SmallFile.PEER_FEATURES.write(directory, suffix, text.getBytes(UTF_8));
         } catch (IOException e) {

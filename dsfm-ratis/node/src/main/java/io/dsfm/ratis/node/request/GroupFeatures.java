@@ -6,6 +6,7 @@ import io.dsfm.ratis.peer.PeerNetwork;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class GroupFeatures {
     private static final String UNDECLARED = "a member has not declared its feature level yet";
 
     private final Path directory;
+    private final Executor writer;
     private final PeerNetwork network;
     private final Supplier<List<String>> others;
     private final FeatureSupport keys;
@@ -43,10 +45,12 @@ public final class GroupFeatures {
     /**
      * Reads what the members supported when they last connected.
      *
+     * @param writer runs the writes of that record, in order
      * @param others the other members, including one that is being added
      */
-    public GroupFeatures(Path directory, PeerNetwork network, Supplier<List<String>> others, UsedFeatures used) {
+    public GroupFeatures(Path directory, Executor writer, PeerNetwork network, Supplier<List<String>> others, UsedFeatures used) {
         this.directory = directory;
+        this.writer = writer;
         this.network = network;
         this.others = others;
         this.used = used;
@@ -64,7 +68,7 @@ public final class GroupFeatures {
     }
 
     private FeatureSupport support(FeatureLevel level, BooleanSupplier isUsed) {
-        return new FeatureSupport(directory, level, others, network::featureLevel, network::isConnected, isUsed);
+        return new FeatureSupport(directory, writer, level, others, network::featureLevel, network::isConnected, isUsed);
     }
 
     boolean supportsKeys() {

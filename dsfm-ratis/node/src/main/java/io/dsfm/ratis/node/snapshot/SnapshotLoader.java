@@ -15,6 +15,7 @@ import io.dsfm.ratis.stored.snapshot.DamagedSnapshotsException;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
+import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -184,7 +185,13 @@ public final class SnapshotLoader {
     synchronized JobResult restoreEarlier() {
         return restoreAtStart(() -> {
             LOG.error("falling back to an earlier state and the log: {}", startProblem());
-            return load(store.newestThrough(store.latestIndex()));
+            SnapshotName earlier;
+            try {
+                earlier = store.newestThrough(store.latestIndex());
+            } catch (IOException e) { // the store now knows a damaged file, so the next attempt goes further back
+                return new JobResult.Failed(JobResult.Failed.Cause.REFUSED, DiskFault.describe(e));
+            }
+            return load(earlier);
         });
     }
 

@@ -195,7 +195,7 @@ final class SnapshotTurns {
     /** A voter that has not reported yet may hold a turn from the previous leader. */
     private boolean mayHoldTurn(Member member) {
         boolean isInTurn = member.phase == Phase.PAUSED && nowNanos - member.phaseNanos < TURN_NANOS_MAX;
-        return member.isVoter && (!member.isKnown || isInTurn);
+        return member.isVoter && (!member.isKnown || (isInTurn && !mayNeedLeadersSnapshot(member)));
     }
 
     private Optional<Member> nextTurn() {
@@ -206,8 +206,7 @@ final class SnapshotTurns {
                 .max(Comparator.comparingLong(member -> nowNanos - member.phaseNanos));
         boolean mustOrder = neededIndex != NONE
                 && source().isEmpty()
-                && !anyHeard(member ->
-                        isUsable(member) && isInProgress(member) && nowNanos - member.phaseNanos < TURN_NANOS_MAX);
+                && !anyHeard(this::isWritingForLeader);
         if (waiting.isPresent() || !mustOrder) {
             return waiting;
         }
@@ -217,8 +216,20 @@ final class SnapshotTurns {
                         .thenComparing(member -> !member.isVoter));
     }
 
+    private boolean isWritingForLeader(Member member) {
+        return isUsable(member)
+                && isInProgress(member)
+                && !mayNeedLeadersSnapshot(member)
+                && nowNanos - member.phaseNanos < TURN_NANOS_MAX;
+    }
+
+    /** Whether a member may lack entries that the leader cannot read. No majority could confirm a snapshot of its old state. */
+    private boolean mayNeedLeadersSnapshot(Member member) {
+        return member.report.executedIndex() < damagedIndex;
+    }
+
     private boolean mayPause(Member member) {
-        if (isCatchingUp(member)) {
+        if (isCatchingUp(member) || mayNeedLeadersSnapshot(member)) {
             return false;
         }
         long executing = 1
@@ -335,12 +346,13 @@ final class SnapshotTurns {
         if (!isUsable(member)) {
             return false;
         }
-        boolean isBusy = isInProgress(member) || member.phase == Phase.RESTORING;
         // One entry can take long, for example a conversion, or a rollback that restores a snapshot.
         boolean mayCatchUp =
                 nowNanos - neededNanos < CATCH_UP_NANOS_MAX || nowNanos - member.advancedNanos < CATCH_UP_NANOS_MAX;
-        boolean mayNeedLeadersSnapshot = member.report.executedIndex() < damagedIndex;
-        return hasNeeded(member) || isBusy || (mayCatchUp && !mayNeedLeadersSnapshot);
+        if (hasNeeded(member) || member.phase == Phase.RESTORING) {
+            return true;
+        }
+        return (isInProgress(member) || mayCatchUp) && !mayNeedLeadersSnapshot(member);
     }
 
     /** Whether no member is going to supply a snapshot, so that the leader has to write its own. */

@@ -162,7 +162,9 @@ public final class SnapshotStore {
         } catch (FileSystemException | ClosedByInterruptException e) {
             throw e; // a file that cannot be opened, or whose reader is interrupted, is not necessarily damaged
         } catch (IOException e) {
-            knownDamaged.add(snapshot);
+            if (knownDamaged.add(snapshot)) {
+                LOG.warn("a snapshot is damaged, and will not be used: file={}", snapshot.file());
+            }
             throw e;
         }
     }

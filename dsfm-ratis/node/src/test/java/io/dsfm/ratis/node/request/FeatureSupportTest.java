@@ -32,6 +32,7 @@ final class FeatureSupportTest {
     private FeatureSupport start(FeatureLevel level) {
         return new FeatureSupport(
                 directory,
+                Runnable::run,
                 level,
                 () -> List.of("n2", "n3"),
                 node -> Optional.ofNullable(declared.get(node)),

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The leader's schedule, against members whose replies the test dictates. */
 final class SnapshotTurnsTest {
@@ -289,6 +291,25 @@ final class SnapshotTurnsTest {
 
         run(SECOND);
 
+        assertThat(turns.isLeaderAlone()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WAITING", "PAUSED"})
+    void suchAFollowersOwnSnapshotHoldsUpNobody(Phase phase) {
+        members("a", "b");
+        run(SECOND);
+        node("a").isStuck = true;
+        run(3 * SECOND);
+        node("a").phase = phase;
+        needed = committed;
+        turns.onDamagedThrough(committed - 10);
+
+        run(SECOND);
+        assertThat(grants).containsExactly("b");
+
+        node("b").isDown = true;
+        run(3 * SECOND);
         assertThat(turns.isLeaderAlone()).isTrue();
     }
 

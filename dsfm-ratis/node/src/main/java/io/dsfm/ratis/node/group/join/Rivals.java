@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ public final class Rivals implements Claim.Exchange {
     private record Caller(String node, long identity, Claim claim, long atNanos) {}
 
     private final Path directory;
+    private final Executor writer;
     private final boolean isAutomatic;
     private final Predicate<String> isMember;
     private final BooleanSupplier hasLeader;
@@ -55,15 +57,17 @@ public final class Rivals implements Claim.Exchange {
     private final Set<String> met = ConcurrentHashMap.newKeySet();
 
     private volatile FoundingRecord founding;
-    private FoundingRecord stored;
+    private volatile FoundingRecord stored;
+    private volatile boolean isWriting;
     private boolean isSuperseded;
     private volatile List<String> warnings = List.of();
     private volatile @Nullable String refusal;
 
-    /** {@code isMember} and {@code hasLeader} describe this node's own group. */
+    /** {@code isMember} and {@code hasLeader} describe this node's own group. {@code writer} runs the writes of the record. */
     public Rivals(
-            NodeConfig config, Path directory, Predicate<String> isMember, BooleanSupplier hasLeader, Fatal fatal) {
+            NodeConfig config, Path directory, Executor writer, Predicate<String> isMember, BooleanSupplier hasLeader, Fatal fatal) {
         this.directory = directory;
+        this.writer = writer;
         this.isAutomatic = config.bootstrap() == Bootstrap.AUTO;
         this.isMember = isMember;
         this.hasLeader = hasLeader;
@@ -142,17 +146,20 @@ public final class Rivals implements Claim.Exchange {
 
     private void persist() {
         FoundingRecord current = founding;
-        if (!current.equals(stored)) {
-            try {
-                current.write(directory);
-                stored = current;
-            } catch (IOException e) {
-                warning.log(
-                        LOG,
-                        Level.WARN,
-                        "persist",
-                        "could not record the nodes that this node has met, will retry: " + e);
-            }
+        if (!isWriting && !current.equals(stored)) {
+            isWriting = true;
+            writer.execute(() -> write(current));
+        }
+    }
+
+    private void write(FoundingRecord current) {
+        try {
+            current.write(directory);
+            stored = current;
+        } catch (IOException e) {
+            warning.log(LOG, Level.WARN, "persist", "could not record the nodes that this node has met, will retry: " + e);
+        } finally {
+            isWriting = false;
         }
     }
 

@@ -58,6 +58,7 @@ final class RivalsTest {
         Rivals rivals = new Rivals(
                 config.with(bootstrap),
                 Files.createTempDirectory(directory, "n1"),
+                Runnable::run,
                 listed::contains,
                 () -> true,
                 (what, cause) -> isStopped.set(true));
