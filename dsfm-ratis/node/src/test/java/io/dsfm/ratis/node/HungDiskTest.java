@@ -2,14 +2,21 @@ package io.dsfm.ratis.node;
 
 import static io.dsfm.ratis.node.LedgerMachine.input;
 import static io.dsfm.ratis.node.TestGroup.eventually;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.raft.log.SegmentLog;
+import io.dsfm.ratis.support.disk.SmallFile;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,6 +126,34 @@ final class HungDiskTest {
             awaitReason(victim, "disk_stalled");
             heal(victim);
             awaitReason(victim, "");
+        }
+    }
+
+    /** Opening a named pipe blocks until somebody reads it. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aHungWriteOfASmallFileDoesNotStopTheTicks() throws Exception {
+        group.start();
+        group.lead("n1");
+        Path file = SmallFile.PEER_FEATURES.in(directory.resolve("n3"));
+        eventually("n3 has recorded the members' features", () -> Files.exists(file));
+        group.stop("n3");
+        Files.delete(file);
+        Path pipe = Path.of(file + DurableFile.TEMP_SUFFIX);
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+
+        var ticker = group.start("n3").parts().group().peers().ticker;
+        try {
+            eventually("the write has begun", () -> Thread.getAllStackTraces().values().stream()
+                    .flatMap(Arrays::stream)
+                    .anyMatch(frame -> frame.getClassName().endsWith(".FeatureSupport")
+                            && frame.getMethodName().equals("write")));
+            long ticks = ticker.ticks();
+            eventually("the ticks continue", () -> ticker.ticks() > ticks + 10);
+        } finally {
+            FileChannel reader = FileChannel.open(pipe, READ, WRITE);
+            Files.delete(pipe);
+            reader.close();
         }
     }
 

@@ -18,6 +18,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +62,24 @@ final class UntriedSnapshotTest {
 
         submitNext();
         assertThat(Set.copyOf(group.digestsAt(inputs))).hasSize(1);
+    }
+
+    @Test
+    void theFallbackSkipsAnEarlierSnapshotThatIsDamaged() throws Exception {
+        start("a", NodeConfig.Snapshots.DEFAULT);
+        await(group.node("n1").snapshot());
+        Path earlier = group.snapshotStore("n1").list().get(0).file();
+        submitNext();
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+        await(group.node("n1").snapshot());
+        group.stop("n1");
+        byte[] bytes = Files.readAllBytes(earlier);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(earlier, bytes);
+
+        group.start("n1");
+
+        submitNext();
     }
 
     @Test
