@@ -72,7 +72,9 @@ final class CallbackWatch {
     private void check() {
         List<Call> overdue = takeOverdue();
         if (!overdue.isEmpty()) {
-            LOG.warn("a callback blocks the client's thread, failing the calls that it has made: calls={}", overdue.size());
+            LOG.warn(
+                    "a callback blocks the client's thread, failing the calls that it has made: calls={}",
+                    overdue.size());
         }
         for (Call call : overdue) {
             // The thread may continue at any moment, so the call is not known to stay unsent.
@@ -85,7 +87,8 @@ final class CallbackWatch {
     private synchronized List<Call> takeOverdue() {
         long limitNanos = ClientClock.nanos() - CHECK_NANOS;
         List<Call> overdue = calls.stream()
-                .filter(call -> call.deadlineNanos() <= limitNanos && !call.future().isDone())
+                .filter(call ->
+                        call.deadlineNanos() <= limitNanos && !call.future().isDone())
                 .toList();
         calls.removeIf(call -> call.deadlineNanos() <= limitNanos);
         isCheckPending = false;

@@ -50,8 +50,9 @@ class ClientFuture<T> extends CompletableFuture<T> {
         ClientFuture<?> source = source();
         EventLoop completer = source.eventLoop;
         if (!isDone() && !source.isDone() && completer != null && completer.inEventLoop()) {
-            throw new IllegalStateException("a callback must not wait for another call, because it runs on the thread that"
-                    + " completes that call; use thenCompose or thenApplyAsync. The call itself continues");
+            throw new IllegalStateException(
+                    "a callback must not wait for another call, because it runs on the thread that"
+                            + " completes that call; use thenCompose or thenApplyAsync. The call itself continues");
         }
     }
 

@@ -85,7 +85,12 @@ final class RequestParts {
                 () -> view.progress().outputBytes() > 0
                         || execution.feed().skips().hasLifted(),
                 () -> view.progress().expiredIds() != ExpiredIds.UNLOGGED);
-        features = new GroupFeatures(stored.directory(), group.peers().fileWriter, network, group.changes()::othersAndNewcomer, usedFeatures);
+        features = new GroupFeatures(
+                stored.directory(),
+                group.peers().fileWriter,
+                network,
+                group.changes()::othersAndNewcomer,
+                usedFeatures);
         LeaderInputs leaderInputs = new LeaderInputs(
                 ExecutionParts.settings(config), () -> keyLimits(view.progress().keys()), view, clock::now);
         leaderInputs.logOutputLimit(

@@ -164,15 +164,16 @@ class GroupClientTest {
     void letsACallbackWaitForAnotherClient() {
         var options = new ClientOptions(List.of(node.hostPort()), FakeGroup.NAME, 6, 10, DEADLINE);
         try (GroupClient other = GroupClient.connect(options)) {
-            assertThat(inCallback(() -> completedFuture(other.submit(new byte[1]).join())))
+            assertThat(inCallback(
+                            () -> completedFuture(other.submit(new byte[1]).join())))
                     .succeedsWithin(DEADLINE);
         }
     }
 
     @Test
     void endsAnIndirectWaitInACallbackAfterTheDeadline() {
-        CompletableFuture<Void> blocked = inCallback(() -> completedFuture(
-                CompletableFuture.allOf(client.submit(new byte[1], Duration.ofMillis(10)))
+        CompletableFuture<Void> blocked = inCallback(
+                () -> completedFuture(CompletableFuture.allOf(client.submit(new byte[1], Duration.ofMillis(10)))
                         .join()));
 
         assertThat(blocked).failsWithin(DEADLINE).withThrowableThat().withMessageContaining("a callback blocked");

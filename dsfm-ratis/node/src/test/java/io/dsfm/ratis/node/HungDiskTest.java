@@ -140,14 +140,17 @@ final class HungDiskTest {
         group.stop("n3");
         Files.delete(file);
         Path pipe = Path.of(file + DurableFile.TEMP_SUFFIX);
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
 
         var ticker = group.start("n3").parts().group().peers().ticker;
         try {
-            eventually("the write has begun", () -> Thread.getAllStackTraces().values().stream()
-                    .flatMap(Arrays::stream)
-                    .anyMatch(frame -> frame.getClassName().endsWith(".FeatureSupport")
-                            && frame.getMethodName().equals("write")));
+            eventually(
+                    "the write has begun",
+                    () -> Thread.getAllStackTraces().values().stream()
+                            .flatMap(Arrays::stream)
+                            .anyMatch(frame -> frame.getClassName().endsWith(".FeatureSupport")
+                                    && frame.getMethodName().equals("write")));
             long ticks = ticker.ticks();
             eventually("the ticks continue", () -> ticker.ticks() > ticks + 10);
         } finally {

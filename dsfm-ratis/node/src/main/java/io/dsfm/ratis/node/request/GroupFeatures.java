@@ -48,7 +48,8 @@ public final class GroupFeatures {
      * @param writer runs the writes of that record, in order
      * @param others the other members, including one that is being added
      */
-    public GroupFeatures(Path directory, Executor writer, PeerNetwork network, Supplier<List<String>> others, UsedFeatures used) {
+    public GroupFeatures(
+            Path directory, Executor writer, PeerNetwork network, Supplier<List<String>> others, UsedFeatures used) {
         this.directory = directory;
         this.writer = writer;
         this.network = network;
@@ -68,7 +69,8 @@ public final class GroupFeatures {
     }
 
     private FeatureSupport support(FeatureLevel level, BooleanSupplier isUsed) {
-        return new FeatureSupport(directory, writer, level, others, network::featureLevel, network::isConnected, isUsed);
+        return new FeatureSupport(
+                directory, writer, level, others, network::featureLevel, network::isConnected, isUsed);
     }
 
     boolean supportsKeys() {

@@ -204,9 +204,7 @@ final class SnapshotTurns {
         }
         Optional<Member> waiting = answering(member -> member.phase == Phase.WAITING && mayPause(member))
                 .max(Comparator.comparingLong(member -> nowNanos - member.phaseNanos));
-        boolean mustOrder = neededIndex != NONE
-                && source().isEmpty()
-                && !anyHeard(this::isWritingForLeader);
+        boolean mustOrder = neededIndex != NONE && source().isEmpty() && !anyHeard(this::isWritingForLeader);
         if (waiting.isPresent() || !mustOrder) {
             return waiting;
         }

@@ -65,7 +65,12 @@ public final class Rivals implements Claim.Exchange {
 
     /** {@code isMember} and {@code hasLeader} describe this node's own group. {@code writer} runs the writes of the record. */
     public Rivals(
-            NodeConfig config, Path directory, Executor writer, Predicate<String> isMember, BooleanSupplier hasLeader, Fatal fatal) {
+            NodeConfig config,
+            Path directory,
+            Executor writer,
+            Predicate<String> isMember,
+            BooleanSupplier hasLeader,
+            Fatal fatal) {
         this.directory = directory;
         this.writer = writer;
         this.isAutomatic = config.bootstrap() == Bootstrap.AUTO;
@@ -157,7 +162,8 @@ public final class Rivals implements Claim.Exchange {
             current.write(directory);
             stored = current;
         } catch (IOException e) {
-            warning.log(LOG, Level.WARN, "persist", "could not record the nodes that this node has met, will retry: " + e);
+            warning.log(
+                    LOG, Level.WARN, "persist", "could not record the nodes that this node has met, will retry: " + e);
         } finally {
             isWriting = false;
         }
