@@ -82,7 +82,7 @@ final class QueryRun {
 
     /** The query has been running for another {@code elapsedNanos}. */
     void tick(long elapsedNanos, boolean isWanted) throws AbandonedQueryException {
-        runningNanos += Math.min(elapsedNanos, StallWatch.TICK_NANOS_MAX);
+        runningNanos += StallWatch.countedNanos(thread, elapsedNanos);
         if (CrashReport.OF_THIS_PROCESS.exists()) {
             slot.suspect();
             query.ban(() -> false);

@@ -77,7 +77,7 @@ public final class StallWatch {
         gate.slot.onTick();
         CallMarker.Sample sample = instance.calls().sample();
         if (sample != null && watched != null && sample.marker().isIn(watched)) {
-            watchedNanos += Math.min(nowNanos - lastTickNanos, TICK_NANOS_MAX);
+            watchedNanos += countedNanos(sample.marker().thread, nowNanos - lastTickNanos);
         } else {
             watchedNanos = 0;
             abortedNanos = NOT_ABORTED;
@@ -106,6 +106,11 @@ public final class StallWatch {
         } else if (sample != null && watchedNanos > 0) {
             onRunning(sample);
         }
+    }
+
+    /** Returns how much of the time since the last tick counts against the thread's call. */
+    static long countedNanos(Thread thread, long elapsedNanos) {
+        return Breakpoints.isHolding(thread) ? 0 : Math.min(elapsedNanos, TICK_NANOS_MAX);
     }
 
     private boolean isBlockingRestore(MachineCall call) {
