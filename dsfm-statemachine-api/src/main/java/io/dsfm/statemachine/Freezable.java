@@ -35,6 +35,14 @@ public interface Freezable {
      */
     View freeze();
 
+    /**
+     * Whether a node may also freeze this instance every few seconds, to shorten the replay after a restart or a rollback. Return
+     * true if {@link #freeze} and {@link StateMachine#digest} are always quick. The answer must not change. The default is false.
+     */
+    default boolean allowsLocalSnapshots() {
+        return false;
+    }
+
     /** The state as it was at a {@link #freeze}. */
     @FunctionalInterface
     interface View {

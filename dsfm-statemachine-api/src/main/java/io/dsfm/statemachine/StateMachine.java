@@ -15,13 +15,13 @@ import java.util.Optional;
  * <p>Determinism: the output and the new state must depend only on the previous state, the input and the context. Do not
  * use anything that can differ between nodes: clocks, random numbers, threads, files, the network, the default locale,
  * time zone or charset, identity hash codes, the iteration order of hash collections, or floating point. Get the time
- * from {@link InputContext#timestampNanos()}.
+ * from {@link InputContext#timestampNanos()}. To keep the state in files, implement {@link OnDiskProvider}.
  *
  * <p>Failure: to reject an input, reply with an error code and leave the state unchanged. An exception signals a bug. If
  * {@link #execute}, {@link #onTimer} or {@link #digest} throws, DSFM quarantines the instance and does not call it
  * again. If {@link #query} throws, only that query fails. If {@link #writeSnapshot} throws, only that snapshot fails.
  *
- * <p>An instance that holds files or native memory should implement {@link AutoCloseable}. DSFM closes an instance that
+ * <p>An instance that holds a store or native memory should implement {@link AutoCloseable}. DSFM closes an instance that
  * it no longer needs, unless the instance hangs or the process exits. A {@linkplain Freezable frozen view} may outlive it.
  *
  * <p>A minimal counter:

@@ -10,7 +10,7 @@
  * {@link io.dsfm.statemachine.StateMachineProvider} for it with {@link java.util.ServiceLoader}. One variant is enough;
  * a second one lets DSFM detect bugs that identical replicas would share. A variant that can roll back cheaply also
  * implements {@link io.dsfm.statemachine.Revertible}, and one that can freeze a view of its state
- * {@link io.dsfm.statemachine.Freezable}.
+ * {@link io.dsfm.statemachine.Freezable}. One that keeps its state in files has an {@link io.dsfm.statemachine.OnDiskProvider}.
  *
  * <p>An input can fail in three ways:
  *

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The files in which an instance of a service has its rows. A node keeps them as part of a local snapshot, instead of
- * writing every row.
+ * The files in which an instance has its state: the rows of a service, or the store of a {@code Checkpointable} machine. A node
+ * keeps them as part of a local snapshot, instead of writing the whole state.
  *
  * <p>Threading: the machine's thread, between two inputs. Any one thread may write and release a {@link View}.
  */
@@ -19,6 +19,18 @@ public interface KeptFiles {
 
     /** Freezes the current state, in a time that does not depend on its size. Empty if the rows are in no files. */
     Optional<View> freeze();
+
+    /** Whether {@link #freeze} would return a view. */
+    default boolean hasFiles() {
+        Optional<View> view = freeze();
+        view.ifPresent(View::release);
+        return view.isPresent();
+    }
+
+    /** Like {@link #restore(InputStream)}, given where the view's owner is now. A node calls this method. */
+    default void restore(Path owner, InputStream description) throws IOException {
+        restore(description);
+    }
 
     /**
      * Replaces the state with one that a view has written. The kept files stay as they are.
@@ -34,7 +46,7 @@ public interface KeptFiles {
          * Makes the state durable in a new directory, which shares unchanged files with the instance.
          *
          * @param owner a directory of the node. Once it is gone, anyone may delete the kept files
-         * @param description receives all that {@link #restore} needs to find and verify the files
+         * @param description receives all that {@link #restore(InputStream)} needs to find and verify the files
          * @return the new directory
          */
         Path write(Path owner, OutputStream description) throws IOException;

@@ -32,6 +32,8 @@ final class ChildJvmMain {
     /** Files that do not count as left behind. */
     private final Set<Path> excusedFiles = new HashSet<>();
 
+    private boolean hasAllowedFiles;
+
     public static void main(String[] arguments) throws IOException {
         ChildJvmMain main = new ChildJvmMain();
         // Keep anything that the state machine prints out of the protocol stream.
@@ -56,6 +58,10 @@ final class ChildJvmMain {
         } catch (ReflectiveOperationException | LinkageError e) {
             return; // the application does not use SLF4J, or will report the failure itself
         }
+        excuseExistingFiles();
+    }
+
+    private void excuseExistingFiles() throws IOException {
         for (String directory : List.of("", System.getProperty("java.io.tmpdir"))) {
             try (Stream<Path> files = Files.walk(Path.of(directory).toAbsolutePath())) {
                 files.forEach(excusedFiles::add);
@@ -88,6 +94,10 @@ final class ChildJvmMain {
                 write(Trace.of(named, steps, SafeText.HEXADECIMAL, watch));
                 write(watch.observations());
                 excusedFiles.addAll(watch.excusedFiles());
+                hasAllowedFiles |= watch.hasAllowedFiles();
+            }
+            if (hasAllowedFiles) { // no recording shows its empty files, or those that its native code writes
+                excuseExistingFiles();
             }
         } else {
             write(Trace.of(named, steps));

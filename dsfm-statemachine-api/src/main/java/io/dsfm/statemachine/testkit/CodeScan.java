@@ -1,6 +1,8 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.Checkpointable;
 import io.dsfm.statemachine.Freezable;
+import io.dsfm.statemachine.OnDiskProvider;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -67,7 +69,8 @@ final class CodeScan {
         }
     }
 
-    private static final Set<String> ENTRY_NAMES = Stream.of(StateMachine.class, Revertible.class, Freezable.class)
+    private static final Set<String> ENTRY_NAMES = Stream.of(
+                    StateMachine.class, Revertible.class, Freezable.class, Checkpointable.class)
             .flatMap(type -> Arrays.stream(type.getMethods()))
             .map(java.lang.reflect.Method::getName)
             .collect(Collectors.toUnmodifiableSet());
@@ -107,12 +110,16 @@ final class CodeScan {
     private final List<Finding> findings = new ArrayList<>();
     private final Set<Reference> used = new LinkedHashSet<>();
     private final Set<Reference> assigned = new LinkedHashSet<>();
+    /** Whether the code may use files. The {@link IoRecorder} shows which ones it uses. */
+    private final boolean isOnDisk;
+
     private boolean isHosted;
 
     private CodeScan(Class<?> provider, Class<?> machine, List<String> allowed) {
         this.loaders = List.of(Libraries.loaderOf(machine), Libraries.loaderOf(provider));
         this.libraries = new Libraries(List.of(machine, provider));
         this.allowed = allowed;
+        this.isOnDisk = OnDiskProvider.class.isAssignableFrom(provider);
     }
 
     /** Scans a state machine and its provider, skipping names that start with an {@code allowed} prefix. */
@@ -218,7 +225,7 @@ final class CodeScan {
             return;
         }
         used.add(reference);
-        Optional<Check> banned = BannedMembers.find(reference);
+        Optional<Check> banned = BannedMembers.find(reference).filter(check -> check != Check.FILE || !isOnDisk);
         if (banned.isPresent()) {
             Finding finding = new Finding(banned.get(), reference, path(from));
             if (!from.isSetup()
@@ -345,6 +352,6 @@ final class CodeScan {
 
     /** Whether the walk stops at the class. Such code may call any method of an object that implements its types. */
     private static boolean isOpaque(String name) {
-        return Libraries.isJdk(name) || Libraries.isTrusted(name);
+        return Libraries.isJdk(name) || Libraries.isTrusted(name) || Libraries.isOnDiskWrapper(name);
     }
 }

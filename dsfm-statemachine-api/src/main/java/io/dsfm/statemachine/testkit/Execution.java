@@ -39,6 +39,7 @@ final class Execution implements AutoCloseable {
 
     private final List<UndoTrack> tracks = new ArrayList<>();
     private final List<FreezeTrack> freezes = new ArrayList<>();
+    private final List<CheckpointTrack> checkpoints = new ArrayList<>();
     private final List<TextRules> texts = new ArrayList<>();
     private final SnapshotExchange exchange;
     private int restoredFor;
@@ -75,6 +76,9 @@ final class Execution implements AutoCloseable {
             }
             if (instance.isFreezable()) {
                 freezes.add(new FreezeTrack(instance, isExhaustive));
+            }
+            if (instance.isCheckpointable()) {
+                checkpoints.add(new CheckpointTrack(instance));
             }
             tracks.add(new UndoTrack(instance, log, isRejection, sampleBudget));
         }
@@ -156,6 +160,7 @@ final class Execution implements AutoCloseable {
         dropRestored();
         stepDigest = Digest64.of(originals.get(0).snapshot());
         instances.addAll(exchange.run(originals, step.used(), log.position().sequence, exchangeBudget));
+        checkpoints.forEach(track -> instances.add(track.next(log.position().sequence, exchangeBudget)));
         restoredFor = step.future();
         tracks.forEach(track -> track.restart(instances));
     }
@@ -226,6 +231,7 @@ final class Execution implements AutoCloseable {
         freezes.forEach(FreezeTrack::close);
         tracks.forEach(UndoTrack::dropCopy);
         exchange.close();
+        checkpoints.forEach(CheckpointTrack::close);
         originals.forEach(TestInstance::close);
     }
 

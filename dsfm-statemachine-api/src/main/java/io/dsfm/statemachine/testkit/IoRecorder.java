@@ -1,6 +1,8 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.OnDiskProvider;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.internal.MachineDirectories;
 import io.dsfm.statemachine.testkit.ChildJvm.Observation;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
 import java.io.File;
@@ -50,6 +52,7 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
             .flatMap(entry -> parse(entry).stream())
             .toList();
     private final Set<Path> excusedFiles = new HashSet<>();
+    private boolean hasAllowedFiles;
     private StepEvent event = new StepEvent();
 
     /** Starts recording. {@code allowed} has prefixes of the names of methods, outside the JDK, that may do anything. */
@@ -102,6 +105,8 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
             List<RecordedMethod> stack = stack(event);
             if (isExcused(event, stack)) {
                 path(event).ifPresent(excusedFiles::add);
+                hasAllowedFiles |= event.getEventType().getName().equals("jdk.FileWrite")
+                        && stack.stream().anyMatch(this::isAllowed);
             } else if (isInCall(stack)) {
                 Map.Entry<Instant, RecordedEvent> step = steps.floorEntry(event.getStartTime());
                 String text = event.getEventType().getName() + " in " + culprit(event) + subject(event);
@@ -131,6 +136,9 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
         if (Providers.isHost(provider) && isByHost(stack)) {
             return true;
         }
+        if (provider instanceof OnDiskProvider && isOfPrivateDirectory(event, stack)) {
+            return true;
+        }
         boolean isBelowApplication = true;
         for (RecordedMethod method : stack) { // innermost first
             String type = method.getType().getName();
@@ -142,7 +150,7 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
                     || Libraries.isLogging(type)) {
                 return true;
             }
-            if (!Libraries.isJdk(type) && allowed.stream().anyMatch((type + "." + method.getName())::startsWith)) {
+            if (isAllowed(method)) {
                 return true;
             }
             isBelowApplication &= !libraries.isApplication(type);
@@ -152,6 +160,23 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
             }
         }
         return false;
+    }
+
+    private static boolean isOfPrivateDirectory(RecordedEvent event, List<RecordedMethod> stack) {
+        boolean isByWrapper = stack.stream()
+                .map(method -> method.getType().getName())
+                .filter(type -> !Libraries.isJdk(type))
+                .findFirst()
+                .filter(Libraries::isOnDiskWrapper)
+                .isPresent();
+        String inPath = File.separator + MachineDirectories.PREFIX;
+        return isByWrapper
+                || path(event).filter(file -> file.toString().contains(inPath)).isPresent();
+    }
+
+    private boolean isAllowed(RecordedMethod method) {
+        String type = method.getType().getName();
+        return !Libraries.isJdk(type) && allowed.stream().anyMatch((type + "." + method.getName())::startsWith);
     }
 
     /** Whether the event is due to the library that hosts the application, which may keep the state in files. */
@@ -195,6 +220,11 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
     /** Returns the files that excused code has used. Call it after {@link #observations}. */
     Set<Path> excusedFiles() {
         return excusedFiles;
+    }
+
+    /** Whether allowed code has written files. Call it after {@link #observations}. */
+    boolean hasAllowedFiles() {
+        return hasAllowedFiles;
     }
 
     private static String culprit(RecordedEvent event) {

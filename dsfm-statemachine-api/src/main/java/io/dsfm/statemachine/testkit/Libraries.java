@@ -1,5 +1,6 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.internal.OnDiskMachine;
 import java.net.URL;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,11 @@ final class Libraries {
 
     private static final List<String> JDK = List.of("java.", "javax.", "jdk.", "sun.", "com.sun.");
 
+    private static final List<String> ON_DISK_WRAPPER = Stream.of(
+                    "OnDiskMachine", "MachineDirectories", "CheckpointFiles")
+            .map(name -> OnDiskMachine.class.getPackageName() + "." + name)
+            .toList();
+
     private final List<Class<?>> roots;
     private final Map<String, Boolean> ofApplication = new HashMap<>();
 
@@ -58,6 +64,11 @@ final class Libraries {
     /** Whether the bytecode scan trusts the class instead of reading it. */
     static boolean isTrusted(String type) {
         return isLogging(type) || isIn(SERIALIZERS, type);
+    }
+
+    /** Whether the class is among those with which DSFM manages a machine's directory. */
+    static boolean isOnDiskWrapper(String type) {
+        return isIn(ON_DISK_WRAPPER, type);
     }
 
     private static boolean isIn(List<String> prefixes, String type) {

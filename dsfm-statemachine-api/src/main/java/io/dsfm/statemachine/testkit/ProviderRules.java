@@ -1,5 +1,6 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.Checkpointable;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
@@ -61,6 +62,11 @@ final class ProviderRules {
         }
         require(provider, one != null && other != null, "an instance", "null");
         require(provider, one != other, "a new instance for every call of create", "the same one again");
+        require(
+                provider,
+                !(one instanceof Checkpointable),
+                "an OnDiskProvider that overrides only create(settings, directory)",
+                "a Checkpointable machine without a private directory");
         TestInstance.close(provider.variant(), one);
         TestInstance.close(provider.variant(), other);
     }

@@ -1,5 +1,6 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.Checkpointable;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Recipient;
@@ -7,10 +8,16 @@ import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.Transferable;
+import io.dsfm.statemachine.internal.KeptFiles;
+import io.dsfm.statemachine.internal.MachineInternals;
+import io.dsfm.statemachine.internal.OnDiskMachine;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.Supplier;
@@ -108,7 +115,7 @@ final class TestInstance implements AutoCloseable {
     }
 
     Class<?> machineClass() {
-        return machine.getClass();
+        return OnDiskMachine.unwrap(machine).getClass();
     }
 
     private int outputBytesMax() {
@@ -207,6 +214,38 @@ final class TestInstance implements AutoCloseable {
     void release(Freezable.View frozen) {
         call("releasing a view", frozen::release);
         requireUnchanged(Check.SNAPSHOT, "releasing a view");
+    }
+
+    boolean isCheckpointable() {
+        return OnDiskMachine.unwrap(machine) instanceof Checkpointable;
+    }
+
+    private KeptFiles keptFiles() {
+        return MachineInternals.of(machine).internalCapability(KeptFiles.class).orElseThrow();
+    }
+
+    /** Takes a checkpoint into an empty directory, and returns its description. */
+    byte[] checkpoint(Path owner) {
+        ByteArrayOutputStream description = new ByteArrayOutputStream();
+        KeptFiles.View view = get("checkpoint()", () -> keptFiles().freeze().orElseThrow());
+        try {
+            view.write(owner, description);
+        } catch (IOException e) {
+            throw threw(Mutation.NONE, e, "keeping a checkpoint");
+        } finally {
+            view.release();
+        }
+        requireUnchanged(Check.SNAPSHOT, "taking a checkpoint");
+        return description.toByteArray();
+    }
+
+    void reopen(Path owner, byte[] description) {
+        try {
+            keptFiles().restore(owner, new ByteArrayInputStream(description));
+        } catch (Throwable e) {
+            throw new Mismatch(Check.SNAPSHOT, label, "'" + label + "' failed to reopen a checkpoint: " + e, e);
+        }
+        readDigest();
     }
 
     private void requireUnchanged(Check check, String action) {
@@ -351,9 +390,9 @@ final class TestInstance implements AutoCloseable {
         }
         for (Invariant invariant : variant.invariants()) {
             if (invariant instanceof Invariant.OfOutput property) {
-                invariant.require(this, () -> property.holds().test(machine, copyOutput(input)));
+                invariant.require(this, () -> property.holds().test(OnDiskMachine.unwrap(machine), copyOutput(input)));
             } else if (hasChanged && invariant instanceof Invariant.OfState property) {
-                invariant.require(this, () -> property.holds().test(machine));
+                invariant.require(this, () -> property.holds().test(OnDiskMachine.unwrap(machine)));
             }
         }
     }

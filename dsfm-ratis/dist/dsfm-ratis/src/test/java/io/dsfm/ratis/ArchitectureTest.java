@@ -62,6 +62,7 @@ final class ArchitectureTest {
                     RATIS + "application.host",
                     RATIS + "application.jar..",
                     RATIS + "core..",
+                    RATIS + "support.disk",
                     RATIS + "support.memory",
                     "io.dsfm.statemachine",
                     "io.dsfm.statemachine.internal",

@@ -8,6 +8,7 @@ import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.Transferable;
 import io.dsfm.statemachine.internal.MachineInternals;
+import io.dsfm.statemachine.internal.OnDiskMachine;
 import io.dsfm.statemachine.internal.ServiceTables;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,10 +76,10 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
     /** Whether {@link #onHistoryLost} has an effect on any machine, wrapped or not. */
     public static boolean handlesLostHistory(StateMachine any) {
         if (any instanceof JarMachine wrapper) {
-            return OlderServices.overridesOnHistoryLost(wrapper.machine)
+            return OlderServices.overridesOnHistoryLost(OnDiskMachine.unwrap(wrapper.machine))
                     || OlderServices.lacksOnHistoryLost(wrapper.machine);
         }
-        return OlderServices.overridesOnHistoryLost(any);
+        return OlderServices.overridesOnHistoryLost(OnDiskMachine.unwrap(any));
     }
 
     /** Makes the machine throw instead of executing, unless it has restored a snapshot. */
@@ -225,7 +226,7 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
 
     @Override
     public String toString() {
-        return machine.getClass().getName();
+        return OnDiskMachine.unwrap(machine).getClass().getName();
     }
 
     @Override
@@ -257,6 +258,10 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
         Freezable.View view =
                 Objects.requireNonNull(contextLoader.call(((Freezable) machine)::freeze), "freeze() returned null");
         return contextLoader.wrap(Freezable.View.class, view);
+    }
+
+    public final boolean allowsLocalSnapshots() {
+        return contextLoader.call(((Freezable) machine)::allowsLocalSnapshots);
     }
 
     private static final class WithRollback extends JarMachine implements Revertible {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.jar;
 
+import io.dsfm.statemachine.OnDiskProvider;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.VariantSource;
@@ -21,6 +22,10 @@ public final class Variants {
     private static final String HOME_PROPERTY = "dsfm.home";
 
     private static final String SAMPLE_PREFIX = "io.dsfm.sample.";
+
+    static {
+        TemporaryMachineDirectories.install();
+    }
 
     private Variants() {}
 
@@ -129,6 +134,11 @@ public final class Variants {
     public static boolean isTransformed(StateMachineProvider provider) {
         Class<?> hosted = unwrap(provider).hostedClass();
         return hosted.getClassLoader() instanceof BuildLoader loader && loader.transforms(hosted.getName());
+    }
+
+    /** Whether the provider's machines get a private directory. */
+    public static boolean isOnDisk(StateMachineProvider provider) {
+        return unwrap(provider) instanceof OnDiskProvider;
     }
 
     /** Returns the class that the application wrote for a provider. */

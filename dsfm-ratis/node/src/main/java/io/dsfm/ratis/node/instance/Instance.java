@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,13 @@ public final class Instance implements Runnable {
     @FunctionalInterface
     public interface Task<T> {
         T run(Replica replica) throws Exception;
+    }
+
+    /** Finds a state that is quicker to restore than the newest portable snapshot. */
+    public interface RecentState {
+        /** Returns a replica of the instance's store at or before {@code index}, or null. Either way, {@code old} may be closed. */
+        @Nullable
+        Replica tryRestore(Replica old, long index);
     }
 
     /** How a new replica relates to the one that it replaces. */
@@ -111,6 +119,7 @@ public final class Instance implements Runnable {
     /** A storage fault outside an entry, for which the instance has yet to stop. */
     private volatile @Nullable Throwable reportedFault;
 
+    private volatile RecentState recentState = (old, index) -> null;
     private volatile Progress progress;
     private volatile boolean isStopped;
     private volatile boolean isHeldBack;
@@ -192,6 +201,11 @@ public final class Instance implements Runnable {
     /** Whether the thread has exited or is stopping, so that callers must not wait for it. */
     public boolean isEnded() {
         return isStopped;
+    }
+
+    /** Sets what a rollback tries first if the machine cannot undo its inputs. */
+    public void rollBackWith(RecentState source) {
+        recentState = source;
     }
 
     /** Wakes the thread to check for work. */
@@ -601,12 +615,24 @@ public final class Instance implements Runnable {
         if (replica.canRevertTo(index)) {
             replica.revertTo(index);
         } else {
-            replaceReplica(restore(index), History.SAME);
+            restoreForRollback(index);
         }
         writer.pass(new RolledBack(epoch));
         publish();
         feed.onRolledBack(ordinal);
         listener.onRolledBack(this, index);
+    }
+
+    private void restoreForRollback(long index) {
+        long startNanos = System.nanoTime();
+        Replica recent = recentState.tryRestore(replica, index);
+        replaceReplica(recent == null ? restore(index) : recent, History.SAME);
+        LOG.info(
+                "rolled back by restoring an earlier state: instance={}, source={}, millis={}, entriesToReplay={}",
+                this,
+                recent == null ? "portable snapshot or log" : "local snapshot",
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
+                index - replica.lastIndex());
     }
 
     /**

@@ -35,24 +35,25 @@ record LocalPart(
 
     /** Whether most of a replica's state is in files that a snapshot can share, given the size of a portable one. */
     static boolean isIncremental(Replica replica, long portableBytes) {
-        if (!FrozenReplica.isSupported(replica)) {
-            return false;
+        if (keptFiles(replica.machine()).filter(KeptFiles::hasFiles).isPresent()) {
+            return true;
         }
-        Optional<KeptFiles.View> files = keptFiles(replica.machine()).flatMap(KeptFiles::freeze);
-        files.ifPresent(KeptFiles.View::release);
-        return files.isPresent() || replica.keyUsage().bytes() >= portableBytes / 2;
+        return FrozenReplica.isSupported(replica) && replica.keyUsage().bytes() >= portableBytes / 2;
     }
 
-    /** Whether this is a service in the node's JVM. Its freeze and digest run no application code, and take constant time. */
-    static boolean isService(StateMachine machine) {
-        return machine instanceof Freezable && keptFiles(machine).isPresent();
+    /**
+     * Whether this machine in the node's JVM may be frozen often. A service's freeze and digest run no application code, and take
+     * constant time. Any other machine must opt in, by being {@code Checkpointable} or by its declaration.
+     */
+    static boolean isAllowed(StateMachine machine) {
+        return keptFiles(machine).isPresent() || (machine instanceof Freezable own && own.allowsLocalSnapshots());
     }
 
     private static Optional<KeptFiles> keptFiles(StateMachine machine) {
         return MachineInternals.of(machine).internalCapability(KeptFiles.class);
     }
 
-    /** Freezes a replica whose machine is {@link Freezable}. Returns null if its sessions and timers are too large to copy. */
+    /** Freezes a replica whose machine keeps files or is {@link Freezable}. Returns null if its sessions and timers are too large to copy. */
     static @Nullable LocalPart tryFreeze(Instance instance, Replica replica, Origin origin) throws IOException {
         KeptFiles.View files =
                 keptFiles(replica.machine()).flatMap(KeptFiles::freeze).orElse(null);
@@ -87,12 +88,13 @@ record LocalPart(
     }
 
     /** Reads the state machine's part of what {@link #writeTo} has written. */
-    static void restoreMachine(StateMachine machine, DataInputStream in) throws IOException {
+    static void restoreMachine(StateMachine machine, LocalSnapshotDirectory directory, DataInputStream in)
+            throws IOException {
         boolean hasKeptFiles = in.readBoolean();
         if (hasKeptFiles) {
             keptFiles(machine)
                     .orElseThrow(() -> new IOException("the variant cannot continue from kept files"))
-                    .restore(in);
+                    .restore(directory.path(), in);
         } else {
             machine.restoreSnapshot(in);
         }

@@ -48,7 +48,7 @@ final class LocalSnapshotJob {
      * What to take.
      *
      * @param portableIndex the last entry of the portable snapshot that it follows, or 0
-     * @param mayFreeze must accept every instance's machine, and only {@code Freezable} ones
+     * @param mayFreeze must accept every instance's machine, and only those that {@link LocalPart} can freeze
      * @param isDurable whether it must survive a power failure
      */
     record Plan(long portableIndex, Predicate<StateMachine> mayFreeze, boolean isDurable) {}
@@ -83,7 +83,7 @@ final class LocalSnapshotJob {
             }
             Origin origin = origins.get(0);
             steps.awaitCommitted(origin.entry().index(), origin.sequence(), origin.position(), () -> worstOf(origins));
-            if (followsDispute()) {
+            if (followsDispute(execution, plan.portableIndex())) {
                 return null;
             }
             if (plan.isDurable()) {
@@ -119,9 +119,9 @@ final class LocalSnapshotJob {
     }
 
     /** A restart must not skip an operator's choice while an instance could be rebuilt from a snapshot before it. */
-    private boolean followsDispute() {
+    static boolean followsDispute(Execution execution, long portableIndex) {
         Decisions decisions = execution.feed().decisions();
-        return decisions.settledSequence() > 0 && decisions.lastIndex() > plan.portableIndex();
+        return decisions.settledSequence() > 0 && decisions.lastIndex() > portableIndex;
     }
 
     private static Validity worstOf(List<Origin> origins) {

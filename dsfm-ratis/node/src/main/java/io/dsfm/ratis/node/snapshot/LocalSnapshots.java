@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.application.jar.Builds;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.machine.WatchedInput;
@@ -14,6 +16,7 @@ import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.Freezable;
@@ -35,11 +38,12 @@ import org.slf4j.event.Level;
 /**
  * Decides whether a node takes local snapshots, and whether it may restart from one.
  *
- * <p>Each instance writes and restores its own part, so no state passes from one to another. Only a restart uses it.
+ * <p>Each instance writes and restores its own part, so no state passes from one to another. A restart uses it, and so does the rollback of a
+ * machine that has opted in.
  * If most of an instance's state is in files that can be shared, the snapshots are <em>incremental</em>. They spare restoring a
  * large state, so they are durable, and follow the configured intervals.
  *
- * <p>An <em>optional</em> snapshot is taken when {@link ReplayCost} justifies it, but only of services. An application's own
+ * <p>An <em>optional</em> snapshot is taken when {@link ReplayCost} justifies it, but only of services and of machines that opt in. An application's own
  * {@code writeSnapshot}, {@code freeze} and {@code digest} can take any time, whatever they took before, and cannot be interrupted.
  * Followers are no exception, because the next failover would wait for them.
  *
@@ -48,7 +52,7 @@ import org.slf4j.event.Level;
  * <p>Only the build that wrote a local snapshot may use it. Any other must show that it reproduces the log after the portable
  * snapshot, because backups and new members depend on that.
  *
- * <p>Threading: {@link #tryTake} and {@link #tryTakeIncremental} on a job's thread, and {@link #tryRestore} on the loader's.
+ * <p>Threading: {@link #tryTake} and {@link #tryTakeIncremental} on a job's thread, and {@link #tryRestore} on the loader's, and a rollback on its instance's.
  * These block. Any thread may call the rest.
  */
 public final class LocalSnapshots {
@@ -107,6 +111,9 @@ public final class LocalSnapshots {
 
     void open() throws IOException {
         store.open();
+        for (Instance instance : execution.instances()) {
+            instance.rollBackWith((old, index) -> tryRollBack(instance, old, index));
+        }
         incrementalParts = exists() ? execution.instances().size() : 0; // until the restore finds out
     }
 
@@ -140,12 +147,12 @@ public final class LocalSnapshots {
     }
 
     private boolean mayTakeOptional(StateMachine machine) {
-        return conditions.allowsOptional() && LocalPart.isService(machine);
+        return conditions.allowsOptional() && LocalPart.isAllowed(machine);
     }
 
     /** Several instances would all run the application's {@code freeze} at once, and save no portable snapshot by it. */
     private boolean mayTakeIncremental(StateMachine machine) {
-        return LocalPart.isService(machine) || (machine instanceof Freezable && mayDeferCompaction());
+        return LocalPart.isAllowed(machine) || (machine instanceof Freezable && mayDeferCompaction());
     }
 
     private long expectedBytes() {
@@ -192,10 +199,18 @@ public final class LocalSnapshots {
             throws JobSteps.ObsoleteException {
         Snapshots.Taken taken = attempt(steps, () -> {
             incrementalParts = isSuitable(portableBytes) ? countIncremental(steps, portableBytes) : 0;
-            return incrementalParts > 0 ? take(steps, portableIndex, this::mayTakeIncremental) : null;
+            if (incrementalParts > 0) {
+                return take(steps, portableIndex, this::mayTakeIncremental);
+            }
+            // A small state gains nothing, but a faulty checkpoint should show before the state has grown.
+            return hasOnDiskMachine() && !isInDoubt() ? take(steps, portableIndex, this::mayTakeOptional) : null;
         });
         refusedIndex = taken == null ? portableIndex : Snapshots.NONE;
         return taken;
+    }
+
+    private boolean hasOnDiskMachine() {
+        return execution.instances().stream().map(Instance::provider).anyMatch(Variants::isOnDisk);
     }
 
     private int countIncremental(JobSteps steps, long portableBytes) throws IOException {
@@ -225,7 +240,7 @@ public final class LocalSnapshots {
     private LocalSnapshotJob.@Nullable Published take(
             JobSteps steps, long portableIndex, Predicate<StateMachine> mayFreeze) throws IOException {
         // With erasure, a restore could not tell lost results from expired ones.
-        boolean isDurable = incrementalParts > 0 || conditions.erasesResults();
+        boolean isDurable = incrementalParts > 0 || hasOnDiskMachine() || conditions.erasesResults();
         var plan = new LocalSnapshotJob.Plan(Math.max(0, portableIndex), mayFreeze, isDurable);
         LocalSnapshotJob job = new LocalSnapshotJob(steps, execution, store, plan);
         try {
@@ -353,8 +368,7 @@ public final class LocalSnapshots {
         }
         try {
             current.requireBuild(buildOfVersion);
-            int version =
-                    newest == null ? portable.identity().specificationVersion() : SnapshotFile.versionOf(newest.file());
+            int version = versionOf(newest);
             long portableSequence = newest == null ? 0 : SnapshotFile.sequenceOf(newest.file(), portable.identity());
             long portableBytes = portable.latestBytes();
             AtomicInteger incremental = new AtomicInteger();
@@ -374,7 +388,41 @@ public final class LocalSnapshots {
             if (isCancelled.getAsBoolean() || execution.mostAdvanced().isEnded()) {
                 throw e;
             }
-            distrust(String.valueOf(e.getMessage()));
+            distrust(DiskFault.describe(e));
+            return null;
+        }
+    }
+
+    private int versionOf(@Nullable SnapshotName newest) throws IOException {
+        return newest == null ? portable.identity().specificationVersion() : SnapshotFile.versionOf(newest.file());
+    }
+
+    /** Returns one instance's part, if that is a committed state at or before {@code index}. Runs on the instance's thread. */
+    private @Nullable Replica tryRollBack(Instance instance, Replica old, long index) {
+        LocalSnapshotDirectory current = store.current();
+        if (current == null || Builds.isService(instance.provider()) || !LocalPart.isAllowed(old.machine())) {
+            return null;
+        }
+        long portableIndex = portable.latestIndex();
+        boolean isUsable = current.entry().index() <= index
+                && doubtAbout(current.entry(), portable.latestEntry()) == null
+                && !isInDoubt()
+                && !old.hasActivatedAfter(current.entry().index())
+                && !LocalSnapshotJob.followsDispute(execution, portableIndex);
+        if (!isUsable) {
+            return null;
+        }
+        try {
+            int version = old.version();
+            Replica replica = instance.store().create();
+            restore(current.ofInstance(instance.ordinal()), version, replica, instance::onTaskStep);
+            return replica;
+        } catch (IOException | RuntimeException | Error e) {
+            // It may just have been replaced by the next one.
+            LOG.info(
+                    "cannot roll back to the local snapshot, using the portable one: instance={}, {}",
+                    instance,
+                    e.toString());
             return null;
         }
     }
@@ -395,7 +443,8 @@ public final class LocalSnapshots {
                 throw new IOException("the node stopped before it had a portable snapshot of the new version");
             }
             DataInputStream watched = new DataInputStream(new WatchedInput(in, bytes -> onStep.run()));
-            store.onRestored(LocalSnapshot.restore(replica, version, watched, directory, this::restoreMachine));
+            LocalSnapshot.MachineReader reader = (machine, part) -> restoreMachine(machine, directory, part);
+            store.onRestored(LocalSnapshot.restore(replica, version, watched, directory, reader));
         });
         if (!directory.entry().equals(new EntryId(replica.lastTerm(), replica.lastIndex()))) {
             throw new IOException("it has the content of another snapshot: index=" + replica.lastIndex());
@@ -403,12 +452,13 @@ public final class LocalSnapshots {
     }
 
     /** Version 1.1 took local snapshots of every machine, even of one that relies on the log and whose snapshots are empty. */
-    private void restoreMachine(StateMachine machine, DataInputStream in) throws IOException {
+    private void restoreMachine(StateMachine machine, LocalSnapshotDirectory directory, DataInputStream in)
+            throws IOException {
         boolean mayBeIncremental = portable.latestBytes() >= PORTABLE_BYTES_MIN && mayTakeIncremental(machine);
         if (!mayBeIncremental && !mayTakeOptional(machine)) {
             throw new IOException("local snapshots are disabled for this state machine or these snapshot intervals");
         }
-        LocalPart.restoreMachine(machine, in);
+        LocalPart.restoreMachine(machine, directory, in);
     }
 
     /** Only a replay can bring back the results that the stream has lost. */

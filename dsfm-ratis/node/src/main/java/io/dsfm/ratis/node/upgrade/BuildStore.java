@@ -7,9 +7,11 @@ import io.dsfm.ratis.application.jar.MachineSource;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.node.instance.ProcessReplicas;
+import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.internal.MachineDirectories;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ final class BuildStore {
     private final SnapshotStore snapshots;
     private final Runnable onLost;
     private final MachineSource source;
+    private final MachineDirectories.Source directories;
     private @Nullable ProcessReplicas process;
     private boolean isClosed;
     private volatile boolean isTransferable;
@@ -35,6 +38,7 @@ final class BuildStore {
         this.snapshots = snapshots;
         this.onLost = onLost;
         this.source = new MachineSource(build);
+        this.directories = MachineDirectories.in(DataDirectory.machinesIn(config.dataDirectory()));
     }
 
     Build build() {
@@ -57,7 +61,8 @@ final class BuildStore {
     StateMachine machine(int version) {
         try {
             ProcessReplicas host = open();
-            StateMachine machine = host == null ? source.create() : host.machine();
+            StateMachine machine =
+                    host == null ? MachineDirectories.using(directories, source::create) : host.machine();
             noteCapabilities(machine);
             return Builds.at(version, provider(), machine);
         } catch (IOException e) {

@@ -93,6 +93,11 @@ public final class DataDirectory implements AutoCloseable {
         return engines;
     }
 
+    /** Returns the parent of the on-disk machines' directories. It exists only once there has been one. */
+    public static Path machinesIn(Path dataDirectory) {
+        return dataDirectory.resolve("machines");
+    }
+
     /** Returns the application version of the stored data, or {@code own} if there is none. */
     public static int storedVersion(NodeConfig config, int own) throws DamagedDataException {
         try {
@@ -220,6 +225,7 @@ public final class DataDirectory implements AutoCloseable {
             own.write(path);
             return;
         }
+        FileTree.delete(machinesIn(path)); // left by a crash, and may hold inputs that were never committed
         if (!SmallFile.IDENTITY.isIntact(path)) {
             stored.write(path); // an earlier version wrote it without a checksum
         }

@@ -24,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,8 @@ public final class KeyFile implements KeyStorage {
     private static final int FAILED_CHUNKS_MAX = 128;
     /** Without these fsyncs, the kernel would write the file in bursts that delay the log's fsync. */
     private static final int CHUNKS_PER_FSYNC = 16;
+
+    private static final int LOCK_MILLIS_MAX = 500;
 
     private static final String PREFIX = "dsfm-keys-";
 
@@ -181,7 +184,7 @@ public final class KeyFile implements KeyStorage {
             File file = name.toFile();
             Handles opened = new Handles(name, new RandomAccessFile(file, "rw"), new RandomAccessFile(file, "r"));
             handles = opened;
-            if (isNamed && !tryLock(opened.writing)) {
+            if (isNamed && !awaitLock(opened.writing)) {
                 throw new IOException("another instance still writes to the file of idempotency keys");
             }
             return opened;
@@ -190,6 +193,17 @@ public final class KeyFile implements KeyStorage {
                 unlink(name);
             }
         }
+    }
+
+    /** After a rollback, the replaced replica closes the file in the background. */
+    private static boolean awaitLock(RandomAccessFile file) throws IOException {
+        for (int left = LOCK_MILLIS_MAX; !tryLock(file); left--) {
+            if (left == 0) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        return true;
     }
 
     /** Two replicas that adopted the same file would overwrite each other's slots. */

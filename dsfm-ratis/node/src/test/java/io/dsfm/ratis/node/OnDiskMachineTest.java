@@ -1,0 +1,294 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.TestGroup.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.stored.directory.DataDirectory;
+import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.statemachine.Checkpointable;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.OnDiskProvider;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Machines that keep their state in files, and machines that opt into local snapshots, on real nodes. */
+@Timeout(120)
+@Tag("slow")
+final class OnDiskMachineTest {
+
+    private static final String ON_DISK = "on-disk";
+    private static final String OPTED_IN = "opted-in";
+
+    @TempDir
+    private Path directory;
+
+    private TestGroup group;
+    private int sequence;
+
+    /** The calls of the variant on n1. */
+    private final AtomicInteger executed = new AtomicInteger();
+
+    private final AtomicInteger restored = new AtomicInteger();
+    private final AtomicInteger reopened = new AtomicInteger();
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    @Test
+    void aRestartReopensTheCheckpointAndNeverTheLiveFiles() throws Exception {
+        start(ON_DISK);
+        submit(3);
+        snapshots().take().join();
+        submit(2);
+        group.stop("n1");
+        assertThat(machines()).isEmptyDirectory();
+        Path leftByCrash = Files.createDirectory(machines().resolve("left"));
+
+        startAgain();
+
+        assertThat(List.of(reopened.get(), restored.get(), executed.get())).containsExactly(1, 0, 2);
+        assertThat(leftByCrash).doesNotExist();
+        assertThat(FileTree.list(machines(), "*")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"state", "table"})
+    void aDamagedCheckpointMeansAFullRestore(String file) throws Exception {
+        start(ON_DISK);
+        submit(3);
+        snapshots().take().join();
+        group.stop("n1");
+        Path damaged = group.raftFiles("n1", "local", ".*")
+                .get(0)
+                .resolve("checkpoint")
+                .resolve(file);
+        Files.write(damaged, new byte[1], StandardOpenOption.APPEND);
+
+        startAgain();
+
+        assertThat(List.of(reopened.get(), restored.get())).containsExactly(0, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ON_DISK, OPTED_IN})
+    void aRollbackReplaysOnlyWhatFollowsTheLocalSnapshot(String variant) throws Exception {
+        start(variant, "plain", "plain");
+        group.lead("n1");
+        submit(20);
+        takeLocal();
+        group.lead("n1");
+
+        try (GroupClient doomed = group.clientOf("n1")) {
+            submit(doomed, 1);
+            group.digestsAt(sequence);
+            group.isolate("n1");
+            executed.set(0);
+            var unused = doomed.submit(LedgerMachine.input("truncated"));
+            eventually("it is executed", () -> executed.get() == 1);
+        }
+        try (GroupClient client = group.clientOf(group.awaitLeaderOtherThan("n1"))) {
+            submit(client, 2);
+        }
+        group.heal();
+
+        assertThat(Set.copyOf(group.digestsAt(sequence))).hasSize(1);
+        assertThat(executed)
+                .as("one truncated, one replayed and two new inputs")
+                .hasValue(4);
+    }
+
+    @Test
+    void aFreezableMachineThatOptsInRestartsWithoutAReplay() throws Exception {
+        start(OPTED_IN);
+        submit(3);
+        takeLocal();
+        group.stop("n1");
+
+        startAgain();
+
+        assertThat(executed).hasValue(0);
+    }
+
+    private void start(String... variantsOfNodes) throws Exception {
+        var catalog = List.of(LedgerMachine.provider("plain"), new OnDisk(), optedIn());
+        group = new TestGroup(directory, variantsOfNodes).with(new StateMachineCatalog(catalog));
+        group.start();
+    }
+
+    private void startAgain() throws Exception {
+        executed.set(0);
+        restored.set(0);
+        reopened.set(0);
+        group.start("n1", group.config("n1"));
+        assertThat(Set.copyOf(group.digestsAt(sequence))).hasSize(1);
+    }
+
+    private void submit(int count) {
+        try (GroupClient client = group.client()) {
+            submit(client, count);
+        }
+        group.digestsAt(sequence);
+        eventually("the results are stored", () -> execution().stream().isStored(sequence));
+    }
+
+    /** Every input has a key, so that a rollback must also take over the file of the keys. */
+    private void submit(GroupClient client, int count) {
+        for (int i = 0; i < count; i++) {
+            sequence++;
+            client.submit(LedgerMachine.input("input"), SubmitOptions.DEFAULT.withIdempotencyKey("key " + sequence))
+                    .join();
+        }
+    }
+
+    private void takeLocal() {
+        long index = execution().executedOfLog();
+        eventually("there is a local snapshot", () -> {
+            synchronized (snapshots()) { // keeps an attempt from ending between the check and the request
+                boolean exists = localIndex() >= index;
+                if (!exists) {
+                    snapshots().shortenReplay();
+                }
+                return exists;
+            }
+        });
+    }
+
+    private long localIndex() {
+        if (Files.notExists(RaftDirectory.of(directory.resolve("n1"), "test").localSnapshots())) {
+            return 0;
+        }
+        return group.raftFiles("n1", "local", ".*").stream()
+                .filter(path -> Files.exists(path.resolve("state")))
+                .mapToLong(path -> Long.parseLong(path.getFileName().toString().split("_", -1)[1]))
+                .max()
+                .orElse(0);
+    }
+
+    private Path machines() {
+        return DataDirectory.machinesIn(directory.resolve("n1"));
+    }
+
+    private Execution execution() {
+        return group.node("n1").parts().execution();
+    }
+
+    private Snapshots snapshots() {
+        return group.node("n1").parts().snapshotParts().snapshots();
+    }
+
+    private StateMachineProvider optedIn() {
+        return new ForwardingProvider(LedgerMachine.provider(OPTED_IN)) {
+            @Override
+            public StateMachine create() {
+                return new CopyingMachine(new Counting(), false) {
+                    @Override
+                    public boolean allowsLocalSnapshots() {
+                        return true;
+                    }
+                };
+            }
+        };
+    }
+
+    private class Counting extends ForwardingMachine {
+        Counting() {
+            super(LedgerMachine.provider("plain").create());
+        }
+
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+            executed.incrementAndGet();
+            super.execute(context, input, outputs);
+        }
+
+        @Override
+        public void restoreSnapshot(InputStream in) throws IOException {
+            restored.incrementAndGet();
+            super.restoreSnapshot(in);
+        }
+
+        final void load(Path file) throws IOException {
+            try (InputStream in = Files.newInputStream(file)) {
+                super.restoreSnapshot(in);
+            }
+        }
+    }
+
+    private final class OnDisk implements OnDiskProvider {
+        private final StateMachineProvider ledger = LedgerMachine.provider(ON_DISK);
+
+        @Override
+        public String application() {
+            return ledger.application();
+        }
+
+        @Override
+        public String variant() {
+            return ON_DISK;
+        }
+
+        @Override
+        public int specificationVersion() {
+            return ledger.specificationVersion();
+        }
+
+        @Override
+        public StateMachine create(Map<String, String> settings, Path own) throws IOException {
+            return new FileMachine(own);
+        }
+    }
+
+    /** Has one file that a reopen copies, and one that it links. */
+    private final class FileMachine extends Counting implements Checkpointable {
+        private final Path table;
+
+        FileMachine(Path own) throws IOException {
+            table = own.resolve("table");
+            if (Files.exists(table)) {
+                reopened.incrementAndGet();
+                load(own.resolve("state"));
+            } else {
+                Files.writeString(table, "never changes");
+            }
+        }
+
+        @Override
+        public void checkpoint(Path target) throws IOException {
+            Files.createLink(Files.createDirectory(target).resolve("table"), table);
+            try (OutputStream out = Files.newOutputStream(target.resolve("state"))) {
+                writeSnapshot(out);
+            }
+        }
+
+        @Override
+        public boolean isImmutable(Path file) {
+            return file.endsWith("table");
+        }
+    }
+}
