@@ -224,6 +224,10 @@ public final class Judge {
                     + "; the nodes' logs say why. The first was "
                     + culprits.of(first).text() + ": " + culprits.text().ending(first));
         }
+        if (observed.calls().stream().noneMatch(Call::isQuery) && !application.isService()) {
+            warnings.add(
+                    "no query was sent, so reads were not checked; give the kit queries(), or add 'query' lines to the file for --calls");
+        }
         // A low-level state machine declares no methods, and its text format may have a name for malformed inputs.
         if (application.isService() && !methods.neverSucceeded().isEmpty()) {
             warnings.add(

@@ -29,6 +29,12 @@ public enum Mistake {
     ROLLBACK(
             "a rollback does not undo all of a call",
             "revertTo must restore everything that the calls after the mark changed."),
+    FROZEN_VIEW(
+            "a frozen view sees later changes, or writes other bytes than writeSnapshot",
+            "freeze() must capture everything that the view writes. Copy it, or keep it immutable."),
+    CHECKPOINT(
+            "a checkpoint omits a part of the state, or its files change later",
+            "checkpoint() must also save what is only in memory, and may link only files that never change."),
     QUERY_WRITES(
             "a query changes the state",
             "Only the leader runs a query, so it must change nothing that a later call reads."),

@@ -1,6 +1,7 @@
 package io.dsfm.check.judge;
 
 import io.dsfm.check.project.Application;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -19,7 +20,8 @@ import java.util.function.Consumer;
  *   <li>a class loader that has run the log before: a static field;
  *   <li>another variant;
  *   <li>restores from snapshots, within a variant and then between them;
- *   <li>rollbacks.
+ *   <li>rollbacks;
+ *   <li>frozen views and checkpoints that are read after further inputs.
  * </ol>
  *
  * <p>The nodes meet these conditions only by chance, and cannot say which one mattered.
@@ -60,6 +62,9 @@ final class ReplayTrials {
         }
         if (found.isEmpty()) {
             found = rollbacks(queried);
+        }
+        if (found.isEmpty() && !application.isService()) { // a service's views and files are the work of its library
+            found = savedStates(queried);
         }
         if (found.isEmpty()) {
             return found;
@@ -175,6 +180,32 @@ final class ReplayTrials {
             }
         }
         return Optional.empty();
+    }
+
+    private Optional<Finding> savedStates(Transcript expected) throws IOException, InterruptedException {
+        progress.accept("replaying with frozen views and checkpoints");
+        for (int variant = 0; variant < application.current().names().size(); variant++) {
+            List<StateMachineProvider> builds = application.builds(variant);
+            String name = application.current().names().get(variant);
+            Optional<Finding> found = savedStates(expected, builds, SavedStates.inFrozenViews())
+                    .map(wrong -> wrong.as(Mistake.FROZEN_VIEW, "a frozen view of " + name + " is wrong"));
+            if (found.isEmpty() && builds.stream().anyMatch(Variants::isOnDisk)) {
+                found = savedStates(expected, builds, SavedStates.inCheckpoints(builds))
+                        .map(wrong -> wrong.as(Mistake.CHECKPOINT, "a checkpoint of " + name + " is wrong"));
+            }
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Comparison.Difference> savedStates(
+            Transcript expected, List<StateMachineProvider> builds, SavedStates probe)
+            throws IOException, InterruptedException {
+        try (probe) {
+            return compare("without it", "with it").first(expected, replays.withQueries(builds, probe));
+        }
     }
 
     private Comparison compare(String expectedLabel, String actualLabel) {

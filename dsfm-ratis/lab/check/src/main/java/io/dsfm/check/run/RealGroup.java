@@ -6,6 +6,7 @@ import io.dsfm.check.project.Build;
 import io.dsfm.check.project.Project;
 import io.dsfm.ratis.application.host.JvmFlags;
 import io.dsfm.ratis.application.jar.ApplicationClassPath;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
@@ -21,6 +22,7 @@ import io.dsfm.ratis.harness.fault.FaultyGroup;
 import io.dsfm.ratis.harness.fault.NodeDisk;
 import io.dsfm.ratis.harness.fault.Partition;
 import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,8 +80,7 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
                     "a node runs at most " + INSTANCES_MAX + " variants; set --variants to some of " + build.names());
         }
         SyncAgent.writeJar(directory.resolve(AGENT));
-        List<List<String>> variants = Collections.nCopies(Schedule.NODES.size(), build.names());
-        ClusterOptions options = ClusterOptions.of(build.first().application(), directory, variants)
+        ClusterOptions options = ClusterOptions.of(build.first().application(), directory, layout(build))
                 .withFlags(flags(build))
                 .withConfiguration(config -> configure(config, application, tokens, links));
         try {
@@ -94,6 +95,19 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
         } catch (ClusterException e) {
             throw CommandException.failed("the nodes did not start: " + e.getMessage(), e);
         }
+    }
+
+    /** Another variant beside an on-disk one may keep its node from taking checkpoints, so the last node then runs no other. */
+    private static List<List<String>> layout(Build build) {
+        List<List<String>> layout = new ArrayList<>(Collections.nCopies(Schedule.NODES.size(), build.names()));
+        List<String> onDisk = build.variants().stream()
+                .filter(Variants::isOnDisk)
+                .map(StateMachineProvider::variant)
+                .toList();
+        if (!onDisk.isEmpty()) {
+            layout.set(layout.size() - 1, onDisk);
+        }
+        return layout;
     }
 
     private static List<String> flags(Build build) {

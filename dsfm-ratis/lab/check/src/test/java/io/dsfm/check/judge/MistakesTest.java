@@ -52,6 +52,7 @@ final class MistakesTest {
         "one-throws, VARIANT, add 7, ArithmeticException",
         "query-writes, QUERY_WRITES, add 7, with queries",
         "bad-undo, ROLLBACK, add 7, after a rollback",
+        "live-view, FROZEN_VIEW, add 1, has another state by now",
         "throws, EXCEPTION, add 7, Sums$Throws.bonus(Sums.java:"
     })
     void namesTheMistakeAndItsFirstCall(String application, Mistake mistake, String call, String evidence)
@@ -115,6 +116,14 @@ final class MistakesTest {
         Finding first = run.judge("timer-throws").findings().get(0);
 
         assertThat(first.culprit()).isEqualTo(new Finding.Culprit("a timer of add", "timer 3, set by add 7", 3, null));
+    }
+
+    @Test
+    void warnsIfNoQueryWasSent() throws Exception {
+        RecordedRun run = new RecordedRun();
+        run.add(0, 1);
+
+        assertThat(run.judge("correct").warnings()).singleElement().asString().contains("no query was sent");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.dsfm.check.judge;
 
 import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Digest64;
+import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Recipient;
@@ -55,6 +56,7 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
                 new Provider("other-format", "b", OtherFormat.class),
                 new Provider("query-writes", "a", QueryWrites.class),
                 new Provider("bad-undo", "a", BadUndo.class),
+                new Provider("live-view", "a", LiveView.class),
                 new Provider("throws", "a", Throws.class),
                 new Provider("timer-throws", "a", TimerThrows.class),
                 new Provider("keeps-old-state", "a", KeepsOldState.class),
@@ -272,6 +274,14 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
         @Override
         public long digest() {
             return Digest64.append(sum, bonus);
+        }
+    }
+
+    static final class LiveView extends Sum implements Freezable {
+
+        @Override
+        public View freeze() {
+            return this::writeSnapshot;
         }
     }
 
