@@ -46,6 +46,10 @@ final class OwnArtifacts {
         return text("artifacts/" + module + "pom.xml");
     }
 
+    static boolean exists(String path) {
+        return OwnArtifacts.class.getResource(path) != null;
+    }
+
     static String text(String path) throws IOException {
         try (InputStream in = OwnArtifacts.class.getResourceAsStream(path)) {
             if (in == null) {

@@ -6,6 +6,8 @@ public enum Sample {
     COUNTER("counter", "com.example.counter", "long,big", "add 5", "value"),
     /** A key-value store with expiry, which demonstrates snapshots, timers and limits. */
     KEY_VALUE("key-value", "com.example.keyvalue", "tree,hash", "put color blue", "color"),
+    /** A key-value store with one variant on RocksDB, which demonstrates a state on disk. */
+    ROCKSDB("rocksdb", "com.example.rocks", "rocks,memory", "put color blue", "color"),
     /** A ledger: a service with Protobuf handlers and managed tables. Its README has its own example commands. */
     LEDGER("ledger", "com.example.ledger", "heap", "", ""),
     /** The sample matching engine, with its tests, its specification and a FIX gateway. */

@@ -21,7 +21,7 @@ import java.util.Properties;
  */
 public record SampleFolder(Sample sample, String application, String packageName, String home) {
 
-    /** The placeholders in the common files for which the matching engine has a text, in a file of that name. */
+    /** The placeholders in the common files for which a sample may have a text, in a file of that name. */
     private static final List<String> ADDITIONS = List.of("about", "dependencies", "properties");
 
     private static final String VERSION = "version";
@@ -91,8 +91,8 @@ public record SampleFolder(Sample sample, String application, String packageName
     private String withAdditions(String common) throws IOException {
         String text = common;
         for (String name : ADDITIONS) {
-            String addition =
-                    sample == Sample.MATCHING_ENGINE ? OwnArtifacts.text(sample.folder() + "/" + name + ".txt") : "";
+            String file = sample.folder() + "/" + name + ".txt";
+            String addition = OwnArtifacts.exists(file) ? OwnArtifacts.text(file) : "";
             text = text.replace("@" + name + "@", addition);
         }
         return text;

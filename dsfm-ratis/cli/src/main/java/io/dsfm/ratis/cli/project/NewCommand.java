@@ -45,7 +45,7 @@ public final class NewCommand extends DsfmCommand {
             converter = SampleConverter.class,
             defaultValue = "counter",
             description =
-                    "The sample to start from: 'ledger', a service with Protobuf handlers and tables; or 'counter', 'key-value' or 'matching-engine', which use the low-level state machine API (default: ${DEFAULT-VALUE}).")
+                    "The sample to start from: 'ledger', a service with Protobuf handlers and tables; or 'counter', 'key-value', 'rocksdb' or 'matching-engine', which use the low-level state machine API (default: ${DEFAULT-VALUE}).")
     private Sample sample;
 
     @Option(
@@ -127,7 +127,7 @@ public final class NewCommand extends DsfmCommand {
                     .filter(sample -> sample.folder().equals(value))
                     .findFirst()
                     .orElseThrow(() -> new TypeConversionException(
-                            "found '" + value + "'; accepted: counter, key-value, ledger, matching-engine"));
+                            "found '" + value + "'; accepted: counter, key-value, ledger, matching-engine, rocksdb"));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.archive.Programs.Run;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,6 +70,22 @@ final class CheckIT {
         assertThat(check.output())
                 .contains("all 6 instances", "installed the leader's snapshot")
                 .containsPattern("(?m)^cancel +[1-9]");
+    }
+
+    @Test
+    @Tag("extended")
+    void theRocksDbSamplePassesItsTestsAndRestartsFromACheckpoint() throws Exception {
+        SampleProject store = SampleProject.create(home, "rocksdb");
+        Run built = store.maven("package");
+        assertThat(built.exitCode()).as(built.output()).isZero();
+
+        Run check = store.check("--faults", "power-all,snapshot");
+
+        assertThat(check.exitCode()).as(check.output()).isZero();
+        assertThat(check.output()).contains("all 5 instances").doesNotContain("warning:");
+        assertThat(timeline(store, check).resolveSibling("n3/node.log"))
+                .content(StandardCharsets.ISO_8859_1)
+                .contains("source=local snapshot");
     }
 
     /** The project has the same application and variant names as the engine in {@code lib/}. */
