@@ -78,34 +78,35 @@
         <failsafe.timeout>2400</failsafe.timeout>
 
         <!-- Libraries -->
-        <agrona.version>2.6.1</agrona.version>
-        <asm.version>9.10.1</asm.version>
+        <agrona.version>2.7.2</agrona.version>
+        <asm.version>9.11.1</asm.version>
         <grpc.version>1.86.0</grpc.version>
-        <guava.version>33.7.2-jre</guava.version>
+        <guava.version>33.8.0-jre</guava.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <fastcsv.version>4.4.0</fastcsv.version>
-        <jackson.version>2.22.4</jackson.version>
+        <fastcsv.version>4.4.1</fastcsv.version>
+        <jackson.version>2.23.1</jackson.version>
         <jgrapht.version>1.5.3</jgrapht.version>
-        <nimbus.version>10.10</nimbus.version>
+        <nimbus.version>10.11.2</nimbus.version>
         <jctools.version>4.0.7</jctools.version>
         <jspecify.version>1.0.1</jspecify.version>
         <jose4j.version>0.9.7</jose4j.version>
-        <kafka.version>4.3.2</kafka.version>
+        <kafka.version>4.4.0</kafka.version>
         <kerby.version>2.1.2</kerby.version>
         <logback.version>1.6.10</logback.version>
         <metrics.version>4.2.40</metrics.version>
         <netty.version>4.2.22.Final</netty.version>
-        <opentelemetry.version>1.68.0</opentelemetry.version>
+        <opentelemetry.version>1.69.1</opentelemetry.version>
         <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
         <picocli.version>4.7.7</picocli.version>
-        <h2.version>2.5.252</h2.version>
+        <h2.version>2.6.260</h2.version>
         <postgresql.version>42.7.15</postgresql.version>
         <prometheus.version>1.10.0</prometheus.version>
-        <gson.version>2.13.2</gson.version>
-        <protobuf.version>4.36.2</protobuf.version>
-        <quickfixj.version>2.3.1</quickfixj.version>
-        <ratis.version>3.3.0</ratis.version>
-        <rocksdb.version>11.8.1</rocksdb.version>
+        <gson.version>2.15.0</gson.version>
+        <protobuf.version>4.37.1</protobuf.version>
+        <quickfixj.version>3.0.2</quickfixj.version>
+        <ratis.version>3.3.1</ratis.version>
+        <ratis-metrics.version>3.3.0</ratis-metrics.version> <!-- 3.3.1 of this module does not resolve -->
+        <rocksdb.version>11.14.0</rocksdb.version>
         <slf4j.version>2.0.20</slf4j.version>
         <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
         <uplot.version>1.6.30</uplot.version>
@@ -113,36 +114,35 @@
         <!-- Test libraries -->
         <archunit.version>1.5.1</archunit.version>
         <assertj.version>3.27.7</assertj.version>
-        <aws.version>2.59.7</aws.version>
-        <exchange-core.version>0.5.3</exchange-core.version>
+        <aws.version>2.61.10</aws.version>
+        <exchange-core.version>0.5.3</exchange-core.version> <!-- the dependencies of 0.6.0 do not resolve -->
         <jmh.version>1.37</jmh.version>
-        <junit.version>5.14.5</junit.version>
-        <kubernetes.version>24.0.0</kubernetes.version>
+        <junit.version>6.1.3</junit.version>
+        <kubernetes.version>27.0.1</kubernetes.version>
 
-        <!-- Build tools. Error Prone 2.42 is the last version that runs on JDK 17; the newer-error-prone profile overrides it.
-             Version 4 of the protobuf plugin needs Maven 3.9.6. -->
+        <!-- Build tools. Error Prone 2.42 is the last version that runs on JDK 17; the newer-error-prone profile overrides it. -->
         <error-prone.version>2.42.0</error-prone.version>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
         <assembly-plugin.version>3.8.0</assembly-plugin.version>
         <clean-plugin.version>3.5.0</clean-plugin.version>
         <compiler-plugin.version>3.16.0</compiler-plugin.version>
-        <plexus-compiler.version>2.15.0</plexus-compiler.version> <!-- Maven 3.8 cannot load 2.16 -->
+        <plexus-compiler.version>2.16.2</plexus-compiler.version>
         <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
         <dependency-plugin.version>3.11.0</dependency-plugin.version>
-        <deploy-plugin.version>3.1.4</deploy-plugin.version>
-        <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
-        <exec-plugin.version>3.5.1</exec-plugin.version>
-        <flatten-plugin.version>1.8.0</flatten-plugin.version>
-        <install-plugin.version>3.1.4</install-plugin.version>
+        <deploy-plugin.version>3.2.0</deploy-plugin.version>
+        <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
+        <exec-plugin.version>3.8.1</exec-plugin.version>
+        <flatten-plugin.version>1.10.2</flatten-plugin.version>
+        <install-plugin.version>3.2.0</install-plugin.version>
         <jar-plugin.version>3.5.1</jar-plugin.version>
         <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
         <moditect-plugin.version>1.3.0.Final</moditect-plugin.version>
-        <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
+        <protobuf-plugin.version>5.1.14</protobuf-plugin.version>
         <resources-plugin.version>3.5.0</resources-plugin.version>
         <shade-plugin.version>3.6.2</shade-plugin.version>
         <site-plugin.version>3.22.0</site-plugin.version>
-        <source-plugin.version>3.4.0</source-plugin.version>
-        <spotless-plugin.version>3.11.0</spotless-plugin.version>
+        <source-plugin.version>3.5.0</source-plugin.version>
+        <spotless-plugin.version>3.12.0</spotless-plugin.version>
         <!-- The JUnit tag of the tests that only -Psystem runs. -->
         <system-tests.tag>slow</system-tests.tag>
         <!-- JUnit tag expressions, with which the jobs of .ci/run select among the slow tests and the *IT classes. -->
@@ -153,7 +153,7 @@
         <test.forks>1</test.forks>
         <it.forks>${test.forks}</it.forks>
         <it.order>alphabetical</it.order>
-        <surefire-plugin.version>3.6.1</surefire-plugin.version>
+        <surefire-plugin.version>3.7.0</surefire-plugin.version>
 
         <error-prone.widened>WARN</error-prone.widened>
         <lint.deprecation>deprecation</lint.deprecation>
@@ -376,7 +376,14 @@
             <dependency>
                 <groupId>org.apache.ratis</groupId>
                 <artifactId>ratis-metrics-default</artifactId>
-                <version>${ratis.version}</version>
+                <version>${ratis-metrics.version}</version>
+                <exclusions>
+                    <!-- ratis-server brings the newer ones. -->
+                    <exclusion>
+                        <groupId>org.apache.ratis</groupId>
+                        <artifactId>*</artifactId>
+                    </exclusion>
+                </exclusions>
             </dependency>
             <dependency>
                 <groupId>org.apache.ratis</groupId>
@@ -566,7 +573,7 @@
 
             <dependency>
                 <groupId>com.tngtech.archunit</groupId>
-                <artifactId>archunit-junit5</artifactId>
+                <artifactId>archunit-junit6</artifactId>
                 <version>${archunit.version}</version>
             </dependency>
             <dependency>
@@ -751,10 +758,11 @@
                         <showWarnings>true</showWarnings>
                         <useModulePath>false</useModulePath>
                         <!-- Lint keys are listed by name, so that -Werror means the same on every JDK. Left out: processing (Error
-                             Prone claims no annotation), classfile and path (third-party jars), options, serial (exceptions
+                             Prone claims no annotation), fallthrough (protoc's code; Error Prone checks ours),
+                             classfile and path (third-party jars), options, serial (exceptions
                              are never serialized), try (unused resources). -->
                         <compilerArgs>
-                            <arg>-Xlint:auxiliaryclass,cast,dep-ann,${lint.deprecation},divzero,empty,fallthrough,finally,overloads,overrides,preview,rawtypes,removal,static,strictfp,synchronization,text-blocks,unchecked,varargs</arg>
+                            <arg>-Xlint:auxiliaryclass,cast,dep-ann,${lint.deprecation},divzero,empty,finally,overloads,overrides,preview,rawtypes,removal,static,strictfp,synchronization,text-blocks,unchecked,varargs</arg>
                             <!-- Avoids generating a class for each string concatenation while a node starts. -->
                             <arg>-XDstringConcat=inline</arg>
                         </compilerArgs>
@@ -778,7 +786,7 @@
                             <configuration>
                                 <rules>
                                     <requireMavenVersion>
-                                        <version>[3.8.0,)</version>
+                                        <version>[3.10.0,)</version>
                                     </requireMavenVersion>
                                     <requireJavaVersion>
                                         <version>[17,)</version>
@@ -906,7 +914,7 @@
                     <artifactId>protobuf-maven-plugin</artifactId>
                     <version>${protobuf-plugin.version}</version>
                     <configuration>
-                        <protocVersion>${protobuf.version}</protocVersion>
+                        <protoc>${protobuf.version}</protoc>
                     </configuration>
                     <executions>
                         <execution>
@@ -998,6 +1006,7 @@
                                 <arg>-Xep:ListRemoveAmbiguous:OFF</arg>
                                 <arg>-Xep:DistinctVarargsChecker:${error-prone.widened}</arg>
                                 <arg>-Xep:InlineFormatString:${error-prone.widened}</arg>
+                                <arg>-Xep:MixedMutabilityReturnType:${error-prone.widened}</arg>
                                 <arg>-Xep:ReferenceEquality:${error-prone.widened}</arg>
                             </compilerArgs>
                             <!-- Loads Error Prone once per build. As a javac plugin, it would be loaded and JIT-compiled
@@ -1220,7 +1229,7 @@
                 <jdk>[25,)</jdk>
             </activation>
             <properties>
-                <error-prone.version>2.53.0</error-prone.version>
+                <error-prone.version>2.54.0</error-prone.version>
                 <error-prone.widened>OFF</error-prone.widened>
             </properties>
         </profile>

@@ -1,7 +1,7 @@
 # Builds an image of DSFM and the sample matching engine. Run from the root of the unpacked archive, or of a clone:
 #   docker build -f docker/Dockerfile -t dsfm .
-ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-17
-ARG RUNTIME_IMAGE=eclipse-temurin:17-jre
+ARG BUILD_IMAGE=maven:3.10-eclipse-temurin-25
+ARG RUNTIME_IMAGE=eclipse-temurin:25-jre
 
 FROM ${BUILD_IMAGE} AS build
 WORKDIR /build

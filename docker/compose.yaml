@@ -31,8 +31,8 @@ services:
       context: ..
       dockerfile: docker/Dockerfile
       args:
-        BUILD_IMAGE: ${BUILD_IMAGE:-maven:3.9-eclipse-temurin-17}
-        RUNTIME_IMAGE: ${RUNTIME_IMAGE:-eclipse-temurin:17-jre}
+        BUILD_IMAGE: ${BUILD_IMAGE:-maven:3.10-eclipse-temurin-25}
+        RUNTIME_IMAGE: ${RUNTIME_IMAGE:-eclipse-temurin:25-jre}
     hostname: n1
     environment: {<<: *environment, DSFM_NODE: n1}
     ports: ['127.0.0.1:6101:6100', '127.0.0.1:8101:8000', '127.0.0.1:9101:9000']

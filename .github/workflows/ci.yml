@@ -24,7 +24,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
-      image: debian:12 # .ci/run installs Debian's packages, including the JDK and Maven
+      image: debian:12 # .ci/run installs Debian's packages
       # The deployment tests create containers, network namespaces and loop devices.
       options: --privileged --init --volume /dev:/dev --volume /tmp
     steps:
@@ -34,7 +34,11 @@ jobs:
         with:
           fetch-depth: 0 # the upgrade tests build earlier commits
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2 # .ci/run takes Helm and a few other programs from conda-forge
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 25}
+      - uses: stCarolas/setup-maven@v5
+        with: {maven-version: 3.10.3}
+      - uses: mamba-org/setup-micromamba@v2 # .ci/run takes Node.js 26, Helm and a few other programs from conda-forge
       - name: Build and test
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -88,7 +88,7 @@ final class DevProject {
         try {
             process = maven.redirectErrorStream(true).start();
         } catch (IOException e) {
-            throw CommandException.usage("cannot run Maven; put version 3.8 or newer on the PATH", e);
+            throw CommandException.usage("cannot run Maven; put version 3.10 or newer on the PATH", e);
         }
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {

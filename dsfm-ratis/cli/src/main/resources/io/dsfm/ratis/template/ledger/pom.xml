@@ -95,7 +95,7 @@
                 <artifactId>protobuf-maven-plugin</artifactId>
                 <version>@protobuf-plugin@</version>
                 <configuration>
-                    <protocVersion>${protobuf.version}</protocVersion>
+                    <protoc>${protobuf.version}</protoc>
                 </configuration>
                 <executions>
                     <execution>

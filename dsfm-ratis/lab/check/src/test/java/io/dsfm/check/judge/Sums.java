@@ -408,6 +408,7 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
     static final class Hangs extends Sum {
 
         @Override
+        @SuppressWarnings("LoopConditionChecker") // it is meant to hang
         long bonus(long added) {
             while (added == TRIGGER) {
                 LockSupport.park();

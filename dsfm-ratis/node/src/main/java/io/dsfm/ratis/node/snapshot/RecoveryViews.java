@@ -17,6 +17,7 @@ import io.dsfm.ratis.node.release.Dissent;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -167,7 +168,7 @@ record RecoveryViews(
         List<String> voters = leadership.members().voters();
         set(flags, Flag.VOTER, voters.contains(leadership.log().self()));
         set(flags, Flag.HAS_PEERS, loader.hasOtherMembers());
-        long silentMillisMax = TimeUnit.NANOSECONDS.toMillis(RecoveryPlanner.HAND_OVER_NANOS);
+        long silentMillisMax = Duration.ofNanos(RecoveryPlanner.HAND_OVER_NANOS).toMillis();
         List<String> responsive = leadership.log().isLeader() ? leadership.successors(silentMillisMax) : List.of();
         List<RecoveryView.Successor> successors = responsive.stream()
                 .filter(node -> !leadership.followers().isRestoring(node))

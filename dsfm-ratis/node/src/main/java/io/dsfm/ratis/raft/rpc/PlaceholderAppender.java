@@ -13,7 +13,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 
 /**
- * Stands in for an appender that Ratis 3.3.0 wrongly creates for a leader that is elected during joint consensus. It has
+ * Stands in for an appender that Ratis 3.3.1 wrongly creates for a leader that is elected during joint consensus. It has
  * an id that no member can have, and removes itself when the leader starts.
  *
  * <p>Such a leader moves straight to the new configuration, but creates appenders for both halves of the joint one:

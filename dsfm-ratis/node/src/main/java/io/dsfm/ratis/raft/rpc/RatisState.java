@@ -252,7 +252,7 @@ public final class RatisState {
 
     private static IllegalStateException missing(String name, Exception e) {
         return new IllegalStateException(
-                "unsupported version of Apache Ratis: missing=" + name + ", accepted: 3.3.0", e);
+                "unsupported version of Apache Ratis: missing=" + name + ", accepted: 3.3.1", e);
     }
 
     private static Object read(Field field, @Nullable Object target) {

@@ -49,7 +49,8 @@ final class SnapshotMembers {
     }
 
     /** Removes the configuration from a chunk unless the follower needs it. No append may run meanwhile. */
-    static InstallSnapshotRequestProto screen(InstallSnapshotRequestProto chunk, RaftServer.Division follower) {
+    static InstallSnapshotRequestProto screen(InstallSnapshotRequestProto chunk, RaftServer.Division follower)
+            throws IOException {
         if (!chunk.hasLastRaftConfigurationLogEntryProto()) {
             return chunk;
         }

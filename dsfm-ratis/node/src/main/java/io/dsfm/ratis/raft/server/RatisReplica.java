@@ -16,6 +16,7 @@ import io.dsfm.ratis.raft.log.SegmentLog;
 import io.dsfm.ratis.raft.rpc.PeerRpcType;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.rpc.ReadQuorum;
+import io.dsfm.ratis.raft.storage.ConfigurationFile;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.support.disk.DiskCalls;
@@ -100,6 +101,7 @@ public final class RatisReplica implements Raft {
                     config.node(),
                     Durability.PROPERTY);
         }
+        ConfigurationFile.deleteBootstrapMembers(directory);
         RaftProperties properties = RatisSettings.properties(config, directory.storage(), durability);
         RatisSettings.setEntryBytesMax(properties, entryBytesMax);
         RaftServer built = RaftServer.newBuilder()

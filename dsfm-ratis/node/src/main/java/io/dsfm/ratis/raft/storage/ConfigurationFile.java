@@ -35,9 +35,18 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConfigurationFile(RaftDirectory group, long membersIndex, List<Member> voters, List<Member> observers) {
     private static final String FILE = "raft-meta.conf";
+    private static final String BOOTSTRAP_FILE = "raft-meta.bootstrap";
 
     public static boolean exists(RaftDirectory group) {
         return Files.exists(group.segments().resolve(FILE));
+    }
+
+    /**
+     * Deletes the members that Ratis stored at the last start. Ratis would refuse to start with others, although they change
+     * while a node joins.
+     */
+    public static void deleteBootstrapMembers(RaftDirectory group) throws IOException {
+        Files.deleteIfExists(group.segments().resolve(BOOTSTRAP_FILE));
     }
 
     /** Returns the members in the file, unverified. Returns null unless it holds a completed membership change. */

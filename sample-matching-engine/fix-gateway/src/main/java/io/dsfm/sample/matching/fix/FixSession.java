@@ -2,6 +2,7 @@ package io.dsfm.sample.matching.fix;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
@@ -12,6 +13,7 @@ import quickfix.Message;
 import quickfix.MessageStore;
 import quickfix.MessageUtils;
 import quickfix.Session;
+import quickfix.SystemTime;
 import quickfix.field.MsgType;
 import quickfix.field.PossResend;
 
@@ -204,6 +206,11 @@ final class FixSession implements MessageStore {
     @SuppressWarnings("JavaUtilDate") // QuickFIX/J's interface
     public Date getCreationTime() {
         return new Date(journal.<Long>read(state -> state.outbox(caller).resetMillis));
+    }
+
+    @Override
+    public Calendar getCreationTimeCalendar() {
+        return SystemTime.getUtcCalendar(getCreationTime());
     }
 
     @Override

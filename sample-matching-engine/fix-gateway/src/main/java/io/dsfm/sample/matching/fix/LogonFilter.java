@@ -15,6 +15,7 @@ import org.apache.mina.core.session.IoSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import quickfix.InvalidMessage;
+import quickfix.MessageSessionUtils;
 import quickfix.MessageUtils;
 import quickfix.Session;
 import quickfix.SessionID;
@@ -103,7 +104,8 @@ final class LogonFilter extends IoFilterAdapter {
         }
         try {
             // If a CompID is repeated, QuickFIX/J picks the session by the last one.
-            return id.equals(MessageUtils.getReverseSessionID(MessageUtils.parse(Session.lookupSession(id), logon)));
+            return id.equals(
+                    MessageUtils.getReverseSessionID(MessageSessionUtils.parse(Session.lookupSession(id), logon)));
         } catch (InvalidMessage e) {
             return false;
         }

@@ -67,7 +67,7 @@ record RequestParser(Map<String, Instrument> instruments, DataDictionary diction
 
     Request parse(Message message) throws FieldNotFound, IncorrectTagValue, UnsupportedMessageType {
         Kind kind = kind(message.getHeader().getString(MsgType.FIELD));
-        for (Field<?> field : fields(message)) {
+        for (Field<?> field : message) {
             boolean isIgnored = IGNORED.contains(nameOf(field.getTag()));
             if (!isIgnored && field.getObject().toString().length() > MAX_FIELD_CHARS) {
                 throw new IncorrectTagValue(field.getTag());
@@ -96,7 +96,7 @@ record RequestParser(Map<String, Instrument> instruments, DataDictionary diction
 
     private static Kind kind(String messageType) throws UnsupportedMessageType {
         return switch (messageType) {
-            case MsgType.ORDER_SINGLE -> Kind.NEW;
+            case MsgType.NEW_ORDER_SINGLE -> Kind.NEW;
             case MsgType.ORDER_CANCEL_REQUEST -> Kind.CANCEL;
             case MsgType.ORDER_CANCEL_REPLACE_REQUEST -> Kind.REPLACE;
             case MsgType.ORDER_STATUS_REQUEST -> Kind.STATUS;
@@ -116,7 +116,7 @@ record RequestParser(Map<String, Instrument> instruments, DataDictionary diction
     }
 
     private void requireSupportedFields(Message message) throws Unacceptable {
-        for (Field<?> field : fields(message)) {
+        for (Field<?> field : message) {
             String name = nameOf(field.getTag());
             if (!USED.contains(name) && !IGNORED.contains(name)) {
                 throw unsupported(name);
@@ -191,9 +191,5 @@ record RequestParser(Map<String, Instrument> instruments, DataDictionary diction
 
     private static String optional(FieldMap fields, int tag) {
         return fields.getOptionalString(tag).orElse("");
-    }
-
-    private static Iterable<Field<?>> fields(Message message) {
-        return message::iterator;
     }
 }

@@ -65,7 +65,7 @@ final class PlannerTest {
                 .containsExactlyInAnyOrder(Trait.values());
     }
 
-    /** The deprecated methods are internal to services. */
+    /** The deprecated methods are internal to services, and {@code allowsLocalSnapshots} declares a constant. */
     @Test
     void drawsABugInEveryMethodOfTheSpi() {
         Set<String> kinds = PLANS.stream()
@@ -77,6 +77,7 @@ final class PlannerTest {
                 .flatMap(type -> Stream.of(type.getMethods()))
                 .filter(method -> !method.isAnnotationPresent(Deprecated.class))
                 .map(Method::getName)
+                .filter(name -> !name.equals("allowsLocalSnapshots"))
                 .forEach(name -> assertThat(kinds).contains("throwing " + name, "hanging " + name, "slow " + name));
     }
 }

@@ -32,7 +32,7 @@ public final class SendTool extends ApplicationAdapter {
     private static final int TIMEOUT_SECONDS = 60;
 
     private static final Map<String, String> TYPES = Map.of(
-            "new", MsgType.ORDER_SINGLE,
+            "new", MsgType.NEW_ORDER_SINGLE,
             "cancel", MsgType.ORDER_CANCEL_REQUEST,
             "replace", MsgType.ORDER_CANCEL_REPLACE_REQUEST,
             "status", MsgType.ORDER_STATUS_REQUEST);
