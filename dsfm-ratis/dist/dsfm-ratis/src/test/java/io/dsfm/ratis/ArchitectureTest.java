@@ -49,7 +49,7 @@ final class ArchitectureTest {
             .resideInAPackage("io.dsfm.statemachine")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "io.dsfm.statemachine");
+            .resideInAnyPackage("java..", "io.dsfm.statemachine", "io.dsfm.statemachine.internal");
 
     /** It runs beside the application, so it brings little with it. */
     @ArchTest

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ record KeySet(List<JWK> keys, int skipped) {
     static final KeySet NONE = new KeySet(List.of(), 0);
 
     private static final int RSA_BITS_MIN = 2_048;
+    private static final Set<Curve> CURVES = Set.of(Curve.P_256, Curve.SECP256K1, Curve.P_384, Curve.P_521);
     /** At the start of a line, or right after another block. Anything else in front of it comments the key out. */
     private static final Pattern PEM_BEGIN =
             Pattern.compile("(?m)(?:^\\h*|(?<=^\\h{0,80}-----END [A-Z0-9 ]{1,40}-----))-----BEGIN ");
@@ -63,7 +65,9 @@ record KeySet(List<JWK> keys, int skipped) {
     }
 
     private static boolean isUsable(JWK key) {
-        boolean isStrong = key instanceof ECKey || key instanceof RSAKey && key.size() >= RSA_BITS_MIN;
+        boolean isStrong = key instanceof ECKey ec
+                ? CURVES.contains(ec.getCurve())
+                : key instanceof RSAKey && key.size() >= RSA_BITS_MIN;
         return isStrong && !KeyUse.ENCRYPTION.equals(key.getKeyUse());
     }
 

@@ -43,6 +43,7 @@ final class KeysTest {
     void skipsWhatItDoesNotUnderstandInAJwks() throws Exception {
         for (String other : List.of(
                 "{'kty': 'EC', 'crv': 'BP-256', 'x': 'AQ', 'y': 'AQ'}",
+                "{'kty': 'EC', 'crv': 'P-256', 'x': 'AQ', 'y': 'AQ'}",
                 "{'kty': 'OKP', 'crv': 'Ed25519', 'x': 'AQ'}",
                 "{'kty': 'AKP', 'alg': 'ML-DSA-44', 'pub': 'AQ'}",
                 "{'kty': 'oct', 'k': 'AQ'}",

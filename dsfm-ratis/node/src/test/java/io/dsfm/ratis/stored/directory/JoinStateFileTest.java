@@ -44,6 +44,11 @@ final class JoinStateFileTest {
 
         assertThatThrownBy(() -> JoinStateFile.read(directory))
                 .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage("a wrong checksum");
+
+        Files.writeString(file, Files.readString(file).replaceAll("(?m)^#.*\n", "")); // as before there was a checksum
+        assertThatThrownBy(() -> JoinStateFile.read(directory))
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("found 'let-in=3', accepted: let-in=TERM/INDEX");
     }
 }
