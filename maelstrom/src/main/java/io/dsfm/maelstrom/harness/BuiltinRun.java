@@ -56,6 +56,7 @@ public final class BuiltinRun {
     private Duration overtimeMax = Duration.ZERO;
     private int killed;
     private Elections elections = Elections.UNKNOWN;
+    private VariantFaults variantFaults = VariantFaults.NONE;
     private NetworkCounts messages = new NetworkCounts(0, 0, 0, 0, 0, 0, 0);
 
     /** Creates a test. With a null {@code checker}, the history is recorded but not checked. */
@@ -110,7 +111,9 @@ public final class BuiltinRun {
                 killed,
                 Outage.longest(events),
                 messages,
-                verdict != null && verdict.isTruncatedTail());
+                verdict != null && verdict.isTruncatedTail(),
+                variantFaults,
+                history.answered());
         RunDirectory.finish(result);
         RunReports.writePage(result, verdict == null ? List.of() : verdict.findings(), events);
         return result;
@@ -197,6 +200,7 @@ public final class BuiltinRun {
         }
         // Read before the nodes stop, because no client sees an election during the shutdown.
         elections = Elections.read(cluster.logs(), history.okTimes());
+        variantFaults = VariantFaults.read(cluster.logs());
         if (problems.isEmpty() && network.error() == null) {
             for (String node : cluster.stopAll()) {
                 problems.add(node + " did not exit when its standard input was closed");

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The elections of a run, according to the nodes' logs. {@code maelstrom/run} reads the same lines under Maelstrom.
+ * The elections of a run, according to the nodes' logs. {@code maelstrom/results.sh} reads the same lines under Maelstrom.
  *
  * @param won the terms that had a leader, including the first
  * @param leaderChanges the elections won by a node other than the previous leader

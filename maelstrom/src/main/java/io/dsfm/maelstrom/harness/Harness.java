@@ -268,14 +268,8 @@ public final class Harness implements Callable<Integer> {
         requireBinary();
         out.println(options.summary() + ", seed " + options.seed());
         RunResult result = new BuiltinRun(options, checker(workload)).run();
-        out.println(result.verdict() + ": " + result.operations() + " operations, ok=" + result.okCounts() + ", faults="
-                + result.faults() + ", directory=" + result.directory());
-        out.println("      " + RunReports.coverage(result));
-        if (!result.isExpected()) {
-            RunReports.printFailure(out, result);
-            return EXIT_UNEXPECTED;
-        }
-        return 0;
+        RunReports.printSummary(out, result);
+        return result.isExpected() ? 0 : EXIT_UNEXPECTED;
     }
 
     private @Nullable Checker checker(String workloadName) {

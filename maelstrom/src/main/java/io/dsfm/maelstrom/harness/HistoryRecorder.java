@@ -3,6 +3,7 @@ package io.dsfm.maelstrom.harness;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.check.HistoryEvent;
+import io.dsfm.maelstrom.protocol.ErrorCode;
 import io.dsfm.maelstrom.protocol.Message;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -26,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread.
  */
 final class HistoryRecorder implements AutoCloseable {
+
+    private static final List<ErrorCode> REFUSALS = List.of(
+            ErrorCode.KEY_DOES_NOT_EXIST,
+            ErrorCode.KEY_ALREADY_EXISTS,
+            ErrorCode.PRECONDITION_FAILED,
+            ErrorCode.TXN_CONFLICT);
 
     private final Instant start = Instant.now();
     private final long startNanos = System.nanoTime();
@@ -86,6 +93,17 @@ final class HistoryRecorder implements AutoCloseable {
         return events.stream()
                 .filter(event -> event.type() == HistoryEvent.Type.OK)
                 .count();
+    }
+
+    /** Counts the operations that succeeded, or that the application refused, such as a compare-and-set of another value. */
+    synchronized int answered() {
+        return Math.toIntExact(events.stream()
+                .filter(event -> event.type() == HistoryEvent.Type.OK || isRefusal(event.error()))
+                .count());
+    }
+
+    private static boolean isRefusal(@Nullable String error) {
+        return error != null && REFUSALS.stream().anyMatch(refusal -> error.startsWith(refusal.code() + " "));
     }
 
     /** When operations succeeded, by the machine's clock, which the node logs use too. */

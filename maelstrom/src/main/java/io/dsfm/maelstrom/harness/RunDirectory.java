@@ -62,6 +62,7 @@ final class RunDirectory {
                 .put("won", result.elections().won())
                 .put("leaderChanges", result.elections().leaderChanges())
                 .put("failovers", result.elections().failovers());
+        node.set("variantFaults", Message.JSON.valueToTree(result.variantFaults()));
         node.set("messages", Message.JSON.valueToTree(result.messages()));
         Files.writeString(result.directory().resolve("result.json"), ReportFiles.json(node));
         if (result.isExpectedAndAvailable()) {

@@ -26,6 +26,24 @@ final class RunReports {
                 + result.elections().summary();
     }
 
+    /** Prints the end of a single run. */
+    static void printSummary(PrintStream out, RunResult result) {
+        out.println(result.verdict() + ": " + result.operations() + " operations, ok=" + result.okCounts() + ", faults="
+                + result.faults() + ", directory=" + result.directory());
+        out.println("      " + coverage(result));
+        out.println("      " + availability(result));
+        out.println("      picture: " + result.directory().resolve("report.html"));
+        if (!result.isExpected()) {
+            printFailure(out, result);
+        }
+    }
+
+    private static String availability(RunResult result) {
+        return "answered: " + 100L * result.answered() / Math.max(1, result.operations()) + "% of "
+                + result.operations() + " operations; longest outage with a quorum: "
+                + Numbers.fixed(result.outage().seconds(), 1) + " s";
+    }
+
     /** Prints the verdict, the run's directory, and the command that repeats the run. */
     static void printFailure(PrintStream out, RunResult result) {
         out.println("      " + result.verdict() + ": " + result.explanation());
@@ -62,9 +80,14 @@ final class RunReports {
         if (lostMessages > 0) {
             counts.put("lost-messages", lostMessages);
         }
-        return counts.isEmpty()
-                ? "none"
-                : counts.entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
+        List<String> parts = new ArrayList<>();
+        counts.forEach((kind, count) -> parts.add(kind + "=" + count));
+        VariantFaults variants =
+                runs.stream().map(RunResult::variantFaults).reduce(VariantFaults.NONE, VariantFaults::plus);
+        if (!variants.equals(VariantFaults.NONE)) {
+            parts.add(variants.summary());
+        }
+        return parts.isEmpty() ? "none" : String.join(" ", parts);
     }
 
     private static void row(Table table, String workload, String release, List<RunResult> runs) {

@@ -17,6 +17,7 @@ import java.util.Map;
  * @param killed the number of processes killed
  * @param outage the longest outage with a quorum available
  * @param isTruncatedTail whether log truncation after results were released could explain every anomaly
+ * @param answered the operations that succeeded, or that the application refused
  */
 public record RunResult(
         RunOptions options,
@@ -31,13 +32,48 @@ public record RunResult(
         int killed,
         Outage outage,
         NetworkCounts messages,
-        boolean isTruncatedTail) {
+        boolean isTruncatedTail,
+        VariantFaults variantFaults,
+        int answered) {
 
     /**
      * The only workload that stays valid if released results are truncated from the log. Even {@code unique-ids} can
      * then issue an id twice.
      */
     private static final String STATELESS = "echo";
+
+    /** Creates the result of a run without a faulty variant, in which only the successful operations were answered. */
+    public RunResult(
+            RunOptions options,
+            Outcome outcome,
+            String explanation,
+            Path directory,
+            String repeatCommand,
+            Map<String, Integer> okCounts,
+            int operations,
+            Map<FaultKind, Integer> faults,
+            Elections elections,
+            int killed,
+            Outage outage,
+            NetworkCounts messages,
+            boolean isTruncatedTail) {
+        this(
+                options,
+                outcome,
+                explanation,
+                directory,
+                repeatCommand,
+                okCounts,
+                operations,
+                faults,
+                elections,
+                killed,
+                outage,
+                messages,
+                isTruncatedTail,
+                VariantFaults.NONE,
+                okCounts.values().stream().reduce(0, Integer::sum));
+    }
 
     public enum Outcome {
         /** The history is valid, and enough operations succeeded. */

@@ -6,8 +6,6 @@ import io.dsfm.maelstrom.check.Checker;
 import io.dsfm.maelstrom.harness.fault.FaultKind;
 import io.dsfm.maelstrom.harness.net.Latency;
 import io.dsfm.maelstrom.harness.net.NetworkOptions;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -67,8 +65,8 @@ final class FaultyVariantIT {
                 .run();
     }
 
-    private static boolean wasOutvoted(RunResult result) throws IOException {
-        return Files.readString(result.directory().resolve("n0.log")).contains("DIVERGENCE");
+    private static boolean wasOutvoted(RunResult result) {
+        return RunReports.coverage(result).contains("faulty variant (divergences: ");
     }
 
     private static String describe(RunResult result) {

@@ -74,6 +74,7 @@ final class RunScriptTest {
         }
         Files.createFile(home.resolve("home/pom.xml"));
         Files.copy(Path.of("run"), module.resolve("run"));
+        Files.copy(Path.of("results.sh"), module.resolve("results.sh"));
         program(module.resolve("dsfm-node"), "echo \"dsfm-node $*\"");
         Files.createDirectories(module.resolve("target"));
         for (String built : List.of("maelstrom-1.jar", "class-path", "maelstrom.built")) { // nothing is built here
@@ -280,6 +281,71 @@ final class RunScriptTest {
 
         assertThat(run.output()).contains("effective faults: 2 of 3 partitions cut a link; " + logs.summary());
         assertThat(run.exitCode()).isEqualTo(logs.isSingleTerm() ? 1 : 0);
+    }
+
+    @Test
+    void theSummaryNamesWhatFailedAndHowAvailableTheGroupWas() throws Exception {
+        Path store = module.resolve("store/the-run");
+        Path picture = Files.createFile(
+                Files.createDirectories(store.resolve("independent/1")).resolve("linear.svg"));
+        Files.writeString(Files.createDirectories(store.resolve("node-logs")).resolve("n0.log"), """
+                DIVERGENCE: node=n0, number=1
+                QUARANTINED: node=n0, instance=tree
+                DIVERGENCE: node=n0, number=2
+                """);
+        String results = """
+                {:stats {:valid? true, :by-f {:read {:ok-count 20}}},
+                 :workload {:results {1 {:linearizable {:valid? false, :final-paths ([{:op {:f :write}}]),
+                                                        :op {:type :ok, :f :read, :value [1 -1]}}},
+                                      2 {:linearizable {:valid? false, :op {:f :cas}}}},
+                            :valid? false},
+                 :valid? false}""";
+        standIn(results, PARTITION + """
+                {:index 0, :time 1000000000, :type :invoke, :process 0, :f :cas}
+                {:index 1, :time 1100000000, :type :fail, :process 0, :f :cas, :error [:precondition-failed "2"]}
+                {:index 2, :time 2000000000, :type :invoke, :process 0, :f :write}
+                {:index 3, :time 3000000000, :type :info, :process 0, :f :write, :error :net-timeout}
+                {:index 4, :time 4000000000, :type :invoke, :process 1, :f :read}
+                {:index 5, :time 4500000000, :type :ok, :process 1, :f :read}
+                {:index 6, :time 20000000000, :type :invoke, :process 1, :f :read}
+                {:index 7, :time 20100000000, :type :ok, :process 1, :f :read}
+                """, "exit 1");
+
+        Run run = run(here(), "lin-kv", "--nemesis", "partition");
+
+        assertNotValid(run);
+        assertThat(run.output())
+                .contains(
+                        "1 of 1 partitions cut a link, faulty variant (divergences: 2, quarantines: 1);",
+                        "failed: workload; {:type :ok :f :read :value [1 -1]}\n",
+                        "answered: 75% of 4 operations; longest outage: 2.5 s",
+                        "picture: " + picture.toRealPath());
+
+        standIn(ABORTED_READ, "exit 1");
+        assertThat(run(here(), "txn-list-append").output()).contains("failed: workload; (:G1a :G-single)\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", ":unknown, 2"})
+    void aValidHistoryWithoutASuccessfulCompareAndSetIsVacuous(String validity, int exitCode) throws Exception {
+        String results = "{:stats {:valid? %s, :by-f {:cas {:ok-count 0}}}, :workload {:valid? %s}}";
+        standIn(results.formatted(validity, true), "exit " + exitCode);
+        Run run = run(here(), "lin-kv");
+
+        assertThat(run.output()).contains("lin-kv: VACUOUS");
+        assertThat(run.exitCode()).isEqualTo(1);
+
+        standIn(results.formatted(validity, false), "exit 1");
+        assertNotValid(run(here(), "lin-kv"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0 of 1", "70, 1 of 1"})
+    void aPartitionCutsNothingIfTheNodesUseAnotherNetwork(int messages, String effective) throws Exception {
+        standIn("{:net {:clients {:send-count 9}, :servers {:send-count " + messages + ", :recv-count 0}}}", "exit 0");
+
+        assertThat(run(here(), "lin-kv", "--nemesis", "partition").output())
+                .contains(effective + " partitions cut a link");
     }
 
     private static void assertDocumented(Run run) {

@@ -122,9 +122,9 @@ public final class Network implements AutoCloseable {
         return !partition.cuts(one, other) && !partition.cuts(other, one);
     }
 
-    /** Whether a link between two nodes is cut or slow. */
+    /** Whether a link between two nodes is cut or slow. Nodes that have sent each other nothing may use another network. */
     public synchronized boolean impairs(String one, String other) {
-        return !connects(one, other) || slowLinks.delayNanos(one, other) > 0;
+        return !links.isEmpty() && (!connects(one, other) || slowLinks.delayNanos(one, other) > 0);
     }
 
     private boolean isPartitionActive() {

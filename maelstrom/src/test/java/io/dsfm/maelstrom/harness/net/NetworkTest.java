@@ -36,6 +36,17 @@ final class NetworkTest {
     }
 
     @Test
+    void impairsNoNodesThatUseAnotherNetwork() throws Exception {
+        try (Network network = network(NetworkOptions.PERFECT)) {
+            network.slow(new SlowLinks("n0", 20));
+            assertThat(network.impairs("n0", "n1")).isFalse();
+
+            network.send(message("n0", "n1", 1));
+            assertThat(network.impairs("n0", "n1")).isTrue();
+        }
+    }
+
+    @Test
     void losesAndRepeatsBetweenNodesTheSameInEveryRun() throws Exception {
         NetworkOptions options = new NetworkOptions(new Latency(Shape.UNIFORM, 1), 0.3, 0.3, 0.3);
         assertThat(countsAfter(options)).isEqualTo(countsAfter(options));
