@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,6 +31,10 @@ import java.util.stream.Stream;
 final class GroupWatch {
 
     private static final long POLL_MILLIS = 100;
+
+    /** A node that a partition leaves behind the others says this, and tries again. */
+    private static final Pattern CUT_OFF =
+            Pattern.compile("this node's own snapshot: too few voters could take a digest .*?attempts=\\d+");
 
     private final LocalCluster cluster;
     private final Set<Problem> problems = new LinkedHashSet<>();
@@ -171,7 +176,7 @@ final class GroupWatch {
                     node.getNode() + " reports a divergence: " + node.getLastDivergence(),
                     ""));
         }
-        if (!node.getSnapshotTrouble().isEmpty()) {
+        if (hasSnapshotTrouble(node)) {
             report(node.getNode() + " has trouble with a snapshot: " + node.getSnapshotTrouble());
         }
         for (InstanceStatus instance : node.getInstancesList()) {
@@ -180,5 +185,9 @@ final class GroupWatch {
                         + " that threw or is stuck in a call");
             }
         }
+    }
+
+    static boolean hasSnapshotTrouble(Status node) {
+        return !CUT_OFF.matcher(node.getSnapshotTrouble()).replaceAll("").isEmpty();
     }
 }
