@@ -22,7 +22,8 @@ final class CallbackWatch {
     /** The time between two checks, and the grace after a deadline, in which a free thread fails the call itself. */
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final Executor LATER = CompletableFuture.delayedExecutor(CHECK_NANOS, TimeUnit.NANOSECONDS);
+    private static final Executor LATER =
+            CompletableFuture.delayedExecutor(CHECK_NANOS, TimeUnit.NANOSECONDS, CallbackWatch::onNewThread);
 
     private record Call(ClientFuture<?> future, long deadlineNanos) {}
 
@@ -36,6 +37,13 @@ final class CallbackWatch {
 
     CallbackWatch(EventLoop eventLoop) {
         this.eventLoop = eventLoop;
+    }
+
+    /** Not the common pool, whose threads the program may have blocked too. */
+    private static void onNewThread(Runnable task) {
+        Thread thread = new Thread(task, "dsfm-callback-watch");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     /** Guards a future that is about to be returned to the caller. */

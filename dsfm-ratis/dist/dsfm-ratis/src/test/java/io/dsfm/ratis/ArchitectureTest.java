@@ -12,7 +12,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -30,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.junit.jupiter.api.Test;
@@ -408,6 +411,22 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule leavesUncaughtExceptionsToTheProgram =
             noClasses().should().dependOnClassesThat().haveFullyQualifiedName("org.apache.ratis.util.ExitUtils");
+
+    /** On two cores it has one thread, which a hung disk or the embedding program can occupy. */
+    @ArchTest
+    static final ArchRule nodesAndClientsAvoidTheCommonPool = noClasses()
+            .that()
+            .resideOutsideOfPackages(
+                    RATIS + "cli..", RATIS + "cluster..", RATIS + "bench..", RATIS + "harness..", EXPORT + ".command..")
+            .should()
+            .callMethodWhere(DescribedPredicate.describe("runs in the common pool", ArchitectureTest::usesCommonPool));
+
+    private static boolean usesCommonPool(JavaMethodCall call) {
+        return call.getTargetOwner().getPackageName().equals("java.util.concurrent")
+                && call.getName().matches("\\w+Async|delayedExecutor|commonPool")
+                && call.getTarget().getRawParameterTypes().stream()
+                        .noneMatch(type -> type.isEquivalentTo(Executor.class));
+    }
 
     @ArchTest
     static final ArchRule threadKnowsNobody = classes()

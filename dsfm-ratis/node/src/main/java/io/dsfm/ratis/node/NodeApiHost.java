@@ -19,6 +19,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.VersionSpans;
 import io.dsfm.ratis.proto.VersionSchema;
+import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.ratis.tls.NodeTls;
@@ -170,7 +171,8 @@ final class NodeApiHost implements ApiHost {
                                         "the node does not know which version executed the key");
                             }
                             return index;
-                        });
+                        },
+                        Daemons.POOL);
     }
 
     @Override

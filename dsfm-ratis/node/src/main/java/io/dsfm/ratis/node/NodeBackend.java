@@ -65,6 +65,7 @@ import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.stored.backup.BackupSender;
 import io.dsfm.ratis.stored.directory.RestoredCalls;
+import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.tls.Caller;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -430,7 +431,7 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<Differences> differences() {
         // Asynchronous, because it blocks until the shadows have reported.
-        return CompletableFuture.supplyAsync(() -> upgrade.shadows().differences(config.node()));
+        return CompletableFuture.supplyAsync(() -> upgrade.shadows().differences(config.node()), Daemons.POOL);
     }
 
     @Override

@@ -14,7 +14,6 @@ import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -122,11 +121,18 @@ public final class Forwarder implements Forwarding {
             return CompletableFuture.completedFuture(shuttingDown());
         }
         return current.readTables(request.build(), groupTimeout(options.timeout()))
-                .thenComposeAsync(next, ForkJoinPool.commonPool())
+                .thenComposeAsync(next, Forwarder::onNewThread)
                 .exceptionally(failure -> {
                     main.replaceIfBroken(current, failure.getCause());
                     return Failures.ofTables(failure.getCause());
                 });
+    }
+
+    /** Converting a page takes too long for an event loop. */
+    private static void onNewThread(Runnable task) {
+        Thread thread = new Thread(task, "dsfm-table-page");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stream.ResultCodec;
 import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Collects what this node knows about a dispute, for {@code dsfm dispute}. It needs no leader and no healthy instance.
  *
- * <p>Threading: any thread; nothing blocks. The report is assembled in the common pool.
+ * <p>Threading: any thread; nothing blocks. The report is assembled on a background thread.
  */
 public record DisputeReader(Raft log, Execution execution, SnapshotStore snapshots) {
 
@@ -38,7 +39,7 @@ public record DisputeReader(Raft log, Execution execution, SnapshotStore snapsho
 
     /** Returns the report, with texts if {@code sequence} is positive. */
     public CompletableFuture<DisputeReport> read(long sequence) {
-        return CompletableFuture.supplyAsync(() -> report(sequence));
+        return CompletableFuture.supplyAsync(() -> report(sequence), Daemons.POOL);
     }
 
     private DisputeReport report(long sequence) {

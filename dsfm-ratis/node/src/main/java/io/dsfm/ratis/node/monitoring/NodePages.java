@@ -13,6 +13,7 @@ import io.dsfm.ratis.proto.InstanceFault;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.support.metrics.Exposition;
 import io.dsfm.ratis.support.metrics.NodeMetric;
+import io.dsfm.ratis.support.thread.Daemons;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ public record NodePages(
                 .scores()
                 .completeOnTimeout(List.of(), SCORES_MILLIS, TimeUnit.MILLISECONDS)
                 // Off the port's thread, so that a hung disk cannot block the health checks.
-                .thenCombineAsync(sizes, (scores, done) -> metrics(accept, scores));
+                .thenCombineAsync(sizes, (scores, done) -> metrics(accept, scores), Daemons.POOL);
     }
 
     private HttpReply metrics(String accept, List<InstanceScore> scores) {

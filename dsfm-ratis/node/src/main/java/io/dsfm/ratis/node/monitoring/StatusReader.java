@@ -14,6 +14,7 @@ import io.dsfm.ratis.node.upgrade.shadow.Shadows;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -60,17 +61,22 @@ public final class StatusReader {
         this.divergenceText = new DivergenceText(execution, new LoggedInputs(log.reader()));
     }
 
-    /** The full status, assembled in the common pool so that it does not delay instances or results. */
+    /** The full status, assembled on a background thread so that it does not delay instances or results. */
     public CompletableFuture<Status> read() {
         List<CompletableFuture<InstanceStatus.Builder>> instances =
                 execution.instances().stream().map(this::ask).toList();
         return CompletableFuture.allOf(instances.toArray(CompletableFuture<?>[]::new))
-                .thenCombineAsync(execution.release().scores(), (done, scores) -> {
-                    Status.Builder status =
-                            status(instance -> instances.get(instance.ordinal()).join(), scores);
-                    metrics.forEachValue(status::putMetrics);
-                    return status.build();
-                });
+                .thenCombineAsync(
+                        execution.release().scores(),
+                        (done, scores) -> {
+                            Status.Builder status = status(
+                                    instance ->
+                                            instances.get(instance.ordinal()).join(),
+                                    scores);
+                            metrics.forEachValue(status::putMetrics);
+                            return status.build();
+                        },
+                        Daemons.POOL);
     }
 
     private Status.Builder status(Function<Instance, InstanceStatus.Builder> describe, List<InstanceScore> scores) {
@@ -110,7 +116,7 @@ public final class StatusReader {
                 .release()
                 .scores()
                 .completeOnTimeout(List.of(), INSTANCE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .thenApplyAsync(scores -> status(this::describe, scores).build());
+                .thenApplyAsync(scores -> status(this::describe, scores).build(), Daemons.POOL);
     }
 
     private CompletableFuture<InstanceStatus.Builder> ask(Instance instance) {

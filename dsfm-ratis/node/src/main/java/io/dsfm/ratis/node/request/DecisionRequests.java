@@ -6,6 +6,7 @@ import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.proto.DecideRequest;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,21 +26,27 @@ public record DecisionRequests(ReleaseAgent release, Log log) {
 
     /** Returns the decision's index once it is committed. */
     public CompletableFuture<Long> decide(DecideRequest request) {
-        return release.checkpoints().lastReleased().thenComposeAsync(released -> {
-            long releasedSequence = released.sequence();
-            if (release.problem() == null || release.checkpoints().needsReplay()) {
-                throw new RefusedException(
-                        RefusalReason.FAILED, "this node knows of no dispute that waits for a decision");
-            }
-            if (releasedSequence != request.getReleasedSequence()) {
-                throw new RefusedException(
-                        RefusalReason.FAILED,
-                        "the released results have changed: releasedSequence=" + releasedSequence
-                                + "; check with 'dsfm dispute'");
-            }
-            Input.Decision decision = request.getHaltForStates() ? halt(released) : decision(request);
-            return log.decide(decision, request.getDecisionIndex(), releasedSequence);
-        });
+        return release.checkpoints()
+                .lastReleased()
+                .thenComposeAsync(
+                        released -> {
+                            long releasedSequence = released.sequence();
+                            if (release.problem() == null
+                                    || release.checkpoints().needsReplay()) {
+                                throw new RefusedException(
+                                        RefusalReason.FAILED,
+                                        "this node knows of no dispute that waits for a decision");
+                            }
+                            if (releasedSequence != request.getReleasedSequence()) {
+                                throw new RefusedException(
+                                        RefusalReason.FAILED,
+                                        "the released results have changed: releasedSequence=" + releasedSequence
+                                                + "; check with 'dsfm dispute'");
+                            }
+                            Input.Decision decision = request.getHaltForStates() ? halt(released) : decision(request);
+                            return log.decide(decision, request.getDecisionIndex(), releasedSequence);
+                        },
+                        Daemons.POOL);
     }
 
     private Input.Decision halt(Input.Checkpoint released) {

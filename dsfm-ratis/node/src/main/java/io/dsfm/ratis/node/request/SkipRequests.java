@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.release.CallStandings;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SkipRequest;
 import io.dsfm.ratis.proto.SkippedInput;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -66,7 +67,8 @@ public final class SkipRequests {
             case CHECK_INPUT, HOLD_INPUT ->
                 standings
                         .answer(skip)
-                        .thenApplyAsync(answer -> feed.skips().covers(skip) ? "" : objection(skip, answer));
+                        .thenApplyAsync(
+                                answer -> feed.skips().covers(skip) ? "" : objection(skip, answer), Daemons.POOL);
             case CANCEL_HOLD -> CompletableFuture.completedFuture("");
             case SKIP_INPUT, SKIP_INPUT_WITH_KEY -> begin(skip);
             default ->

@@ -10,6 +10,7 @@ import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.support.disk.DiskFault;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -47,10 +48,12 @@ public final class JarProtocol {
         if (!store.isEnabled()) {
             return CompletableFuture.failedFuture(new PeerException(Deployment.DISABLED));
         }
-        return CompletableFuture.supplyAsync(() -> store.find(request.getVersion(), request.getFingerprint())
-                .filter(jar -> jar.file().fix() == null || request.getAcceptsFix())
-                .map(jar -> read(jar.file(), request.getOffset()))
-                .orElse(DeployRequest.getDefaultInstance()));
+        return CompletableFuture.supplyAsync(
+                () -> store.find(request.getVersion(), request.getFingerprint())
+                        .filter(jar -> jar.file().fix() == null || request.getAcceptsFix())
+                        .map(jar -> read(jar.file(), request.getOffset()))
+                        .orElse(DeployRequest.getDefaultInstance()),
+                Daemons.POOL);
     }
 
     private static DeployRequest read(StoredJar jar, long offset) {

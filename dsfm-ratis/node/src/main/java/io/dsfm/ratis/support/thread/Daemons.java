@@ -1,10 +1,21 @@
 package io.dsfm.ratis.support.thread;
 
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Creates named daemon threads. */
 public final class Daemons {
+
+    /**
+     * Runs occasional tasks, which may block. Use it instead of the common pool, which has a single thread on two cores, and
+     * which the embedding program may occupy. Idle threads end after a second.
+     */
+    public static final Executor POOL = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), shared("dsfm-pool"));
 
     private Daemons() {}
 

@@ -17,6 +17,7 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -162,7 +163,8 @@ public record Leadership(
     private CompletableFuture<Void> transfer(String node, long timeoutMillis, int checksLeft, boolean mayBePaused) {
         if (checksLeft > 0 && followers.isBusy(node)) {
             return CompletableFuture.runAsync(
-                            () -> {}, CompletableFuture.delayedExecutor(BUSY_CHECK_MILLIS, TimeUnit.MILLISECONDS))
+                            () -> {},
+                            CompletableFuture.delayedExecutor(BUSY_CHECK_MILLIS, TimeUnit.MILLISECONDS, Daemons.POOL))
                     .thenCompose(passed -> transfer(node, timeoutMillis, checksLeft - 1, mayBePaused));
         }
         if (!members.contains(node)) {

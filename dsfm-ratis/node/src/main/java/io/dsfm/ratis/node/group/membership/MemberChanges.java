@@ -13,6 +13,7 @@ import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.Membership;
 import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -230,8 +231,8 @@ public final class MemberChanges {
         InetSocketAddress found = moved.node().equals(self)
                 ? MembershipPublisher.address(ownAddress)
                 : network.reachedAt(moved.node()).orElse(null);
-        // A failing DNS lookup is slow, so run it on the common pool.
-        return CompletableFuture.supplyAsync(() -> isSame(moved.raftAddress(), found))
+        // A failing DNS lookup is slow, so run it in the background.
+        return CompletableFuture.supplyAsync(() -> isSame(moved.raftAddress(), found), Daemons.POOL)
                 .thenComposeAsync(
                         isAvailable -> isAvailable
                                 ? CompletableFuture.completedFuture(null)
