@@ -209,6 +209,7 @@
                                     <exclude>META-INF/services/jakarta.*</exclude>
                                     <exclude>META-INF/services/reactor.*</exclude>
                                     <exclude>META-INF/versions/**</exclude>
+                                    <exclude>native/libagrona-*</exclude> <!-- for thread affinity, which DSFM does not use -->
                                 </excludes>
                             </filter>
                         </filters>

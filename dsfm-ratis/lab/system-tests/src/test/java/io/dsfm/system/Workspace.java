@@ -108,7 +108,8 @@ record Workspace(Path directory) {
     /** Compiles sources into the directory {@code classes}, and returns that directory. */
     Path compile(String pathOption, String path, Path... sources) {
         Path classes = directory.resolve("classes");
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-d", classes.toString(), pathOption, path));
+        List<String> arguments =
+                new ArrayList<>(List.of("--release", "17", "-proc:none", "-d", classes.toString(), pathOption, path));
         Stream.of(sources).map(Path::toString).forEach(arguments::add);
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
                 .isZero();
