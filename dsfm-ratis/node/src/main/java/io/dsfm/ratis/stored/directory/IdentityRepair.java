@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,13 +29,22 @@ public final class IdentityRepair {
     public static boolean isNeeded(NodeConfig config) {
         Path directory = config.dataDirectory();
         boolean isRepairable = DataDirectory.voters(config).stream().anyMatch(voter -> !voter.equals(config.node()))
-                && Files.isDirectory(RaftDirectory.of(directory, config.group()).path())
                 && !RestoredDirectory.isUnfinished(directory);
         try {
-            return isRepairable && isDamaged(directory);
+            return isRepairable && mayBeOfGroup(directory, config.group()) && isDamaged(directory);
         } catch (IOException e) {
             return false; // opening the directory reports it
         }
+    }
+
+    /** A node that has not joined yet has the file, but no log that could belong to another group. */
+    private static boolean mayBeOfGroup(Path directory, String group) throws IOException {
+        RaftDirectory raft = RaftDirectory.of(directory, group);
+        if (Files.isDirectory(raft.path())) {
+            return true;
+        }
+        return Files.exists(directory.resolve(DataIdentity.FILE))
+                && FileTree.files(raft.storage()).isEmpty();
     }
 
     private static boolean isDamaged(Path directory) throws IOException {
