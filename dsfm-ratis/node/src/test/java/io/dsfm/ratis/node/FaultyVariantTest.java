@@ -145,6 +145,9 @@ final class FaultyVariantTest {
         compactAll();
         restartAll();
         assertThat(submit("second")).isEqualTo(2);
+        for (String node : running()) {
+            retention(node).update(); // otherwise the restart usually comes before the next poll
+        }
         bugs.fixAll();
 
         restartAll();

@@ -228,7 +228,7 @@ public final class Retention {
     }
 
     /** Finds the newest known state, and deletes the retained files that are not needed or not allowed. */
-    void update() throws IOException {
+    public void update() throws IOException {
         synchronized (lock) {
             if (isClosed) {
                 return;
