@@ -89,6 +89,7 @@ final class SnapshotJob {
         this.control = steps.control();
         this.steps = steps;
         this.isPausing = isPausing;
+        control.leaveRoomIn(store.directory().path());
     }
 
     /** Whether an instance is, or is about to be, paused for this job. */

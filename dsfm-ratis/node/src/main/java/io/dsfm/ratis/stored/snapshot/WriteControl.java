@@ -1,9 +1,12 @@
 package io.dsfm.ratis.stored.snapshot;
 
+import io.dsfm.ratis.support.disk.DiskFault;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +23,17 @@ public final class WriteControl {
     /** A few milliseconds of disk time. */
     private static final int FSYNC_BYTES = 1 << 20;
 
+    /** The space that a file leaves free grows with it, because the log needs that space until the file is deleted again. */
+    private static final long RESERVE_DIVISOR = 16;
+
+    private static final long RESERVE_BYTES_MAX = 64 << 20;
+
     private final boolean isPaced;
     private final @Nullable Rests rests;
     private long stepStartNanos = System.nanoTime();
     private volatile long bytes;
     private volatile boolean isCancelled;
+    private volatile @Nullable File sharedDisk;
 
     /** Creates the control. Pacing slows the writer down to the speed of the disk. */
     public WriteControl(boolean isPaced) {
@@ -39,6 +48,11 @@ public final class WriteControl {
     /** Creates a paced control for a file that no result waits for. Its writer also leaves most of a core to other threads. */
     public static WriteControl inBackground() {
         return new WriteControl(true, new Rests());
+    }
+
+    /** Makes a write fail shortly before this directory's disk is full. The log is on that disk, and a node exits if it cannot write it. */
+    public void leaveRoomIn(Path directory) {
+        sharedDisk = directory.toFile();
     }
 
     /** How long the writer has slept. Only for its own thread. */
@@ -82,6 +96,9 @@ public final class WriteControl {
             throw new IOException("the snapshot was cancelled");
         }
         long before = bytes;
+        if (before % FSYNC_BYTES == 0) {
+            requireRoom(before);
+        }
         int untilFsync = FSYNC_BYTES - (int) (before % FSYNC_BYTES);
         int written = file.write(ByteBuffer.wrap(source, offset, Math.min(length, untilFsync)));
         bytes = before + written;
@@ -92,6 +109,19 @@ public final class WriteControl {
             rest(rests);
         }
         return written;
+    }
+
+    private void requireRoom(long writtenBytes) throws IOException {
+        File disk = sharedDisk;
+        if (disk == null || writtenBytes == 0) {
+            return;
+        }
+        long freeBytes = disk.getUsableSpace();
+        long reserveBytes = Math.min(writtenBytes / RESERVE_DIVISOR, RESERVE_BYTES_MAX);
+        if (freeBytes < reserveBytes && disk.getTotalSpace() > 0) {
+            throw DiskFault.full(
+                    "the log needs the remaining space: writtenBytes=" + writtenBytes + ", freeBytes=" + freeBytes);
+        }
     }
 
     private void rest(Rests schedule) {

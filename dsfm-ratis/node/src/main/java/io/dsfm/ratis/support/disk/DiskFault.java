@@ -50,6 +50,11 @@ public final class DiskFault {
 
     private DiskFault() {}
 
+    /** Returns the failure of a write that was stopped because it would fill the disk. */
+    public static IOException full(String detail) {
+        return new IOException(FULL.get(0) + ", " + detail);
+    }
+
     /** Whether the disk is full or the user's quota is exhausted. */
     public static boolean isFull(Throwable failure) {
         return mentions(failure, FULL) || mentions(failure, Translated.FULL);
