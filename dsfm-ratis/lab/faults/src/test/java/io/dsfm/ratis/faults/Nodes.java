@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Whole nodes in this process, with real files, over the in-memory network. They can be killed and restarted.
@@ -133,6 +134,9 @@ public abstract class Nodes implements AutoCloseable {
             }
             started.awaitRestored();
         } catch (Exception e) {
+            if (e instanceof RuntimeException) {
+                LoggerFactory.getLogger(Nodes.class).error("{} does not start", node, e); // a bug, whose place matters
+            }
             failures.add(node + " does not start: " + e);
         }
     }

@@ -4,9 +4,10 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The calls that one node has ever fsynced in its log. It reads the files, and so relies on nothing that the node reports.
@@ -15,7 +16,9 @@ import java.util.Map;
  */
 final class DurableCalls {
 
-    private final BitSet numbers = new BitSet();
+    /** A flipped bit can put any number here. */
+    private final Set<Long> numbers = new HashSet<>();
+
     private final Map<Path, Long> readBytes = new HashMap<>();
 
     /** Notes that a file is durable up to a position. Only the log's directory counts, where a start also copies a segment. */
@@ -29,7 +32,7 @@ final class DurableCalls {
             byte[] bytes = new byte[(int) Math.max(0, Math.min(position, in.length()) - from)];
             in.seek(from);
             in.readFully(bytes);
-            Call.numbersIn(ByteBuffer.wrap(bytes)).forEach(number -> numbers.set(Math.toIntExact(number)));
+            numbers.addAll(Call.numbersIn(ByteBuffer.wrap(bytes)));
             readBytes.put(file, position);
         } catch (IOException e) {
             readBytes.remove(file); // the node has renamed or deleted it
@@ -42,6 +45,6 @@ final class DurableCalls {
     }
 
     synchronized boolean contains(long number) {
-        return numbers.get(Math.toIntExact(number));
+        return numbers.contains(number);
     }
 }
