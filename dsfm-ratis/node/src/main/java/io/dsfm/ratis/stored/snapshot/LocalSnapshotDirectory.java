@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.base.key.KeyFiles;
 import io.dsfm.ratis.core.base.key.KeyStorage;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.Versions;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.KeyFile;
@@ -21,6 +22,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *               index-*       the parts of their index; those that are unchanged are links to the previous snapshot's
  *               build         the identity of the builds that wrote it
  *               kept-files    the path of the state machine's directory, if it keeps files
+ *               checkpoint/   that directory, if the machine is {@code Checkpointable}
  *               instance-N/   the same for each instance after the first, without build
  * </pre>
  *
@@ -103,6 +106,20 @@ public final class LocalSnapshotDirectory implements KeyFiles {
         }
         EntryId entry = new EntryId(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
         return new LocalSnapshotDirectory(path, entry, identity, null, new WriteControl(false), true);
+    }
+
+    /** Returns the last index of a group's newest local snapshot, according to its name, or -1. */
+    public static long newestIndex(RaftDirectory group) throws IOException {
+        long newest = -1;
+        if (Files.isDirectory(group.localSnapshots())) {
+            for (Path path : FileTree.list(group.localSnapshots(), "*")) {
+                Matcher name = NAME.matcher(String.valueOf(path.getFileName()));
+                if (name.matches() && Files.exists(path.resolve(STATE))) {
+                    newest = Math.max(newest, Long.parseLong(name.group(2)));
+                }
+            }
+        }
+        return newest;
     }
 
     /** Returns the files of one instance. */
@@ -189,10 +206,13 @@ public final class LocalSnapshotDirectory implements KeyFiles {
     /** Rereads the files that have a checksum of their own, and returns a damaged one, or null. */
     public @Nullable Path findDamaged(LongConsumer onRead) throws IOException {
         try {
-            for (Path file : FileTree.files(path)) {
-                String name = String.valueOf(file.getFileName());
-                if ((name.equals(STATE) || name.startsWith(PART_PREFIX)) && SnapshotFile.isDamaged(file, onRead)) {
-                    return file;
+            List<Path> instances = new ArrayList<>(List.of(path));
+            instances.addAll(FileTree.list(path, INSTANCE_PREFIX + "*"));
+            for (Path instance : instances) { // no deeper, because the files of a checkpoint can have any name
+                for (Path file : FileTree.list(instance, "{" + STATE + "," + PART_PREFIX + "*}")) {
+                    if (SnapshotFile.isDamaged(file, onRead)) {
+                        return file;
+                    }
                 }
             }
             return null;
