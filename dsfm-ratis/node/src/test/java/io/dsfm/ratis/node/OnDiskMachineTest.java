@@ -3,13 +3,18 @@ package io.dsfm.ratis.node;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.stored.directory.DataDirectory;
+import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.disk.ProcessLock;
 import io.dsfm.statemachine.Checkpointable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.OnDiskProvider;
@@ -69,12 +74,26 @@ final class OnDiskMachineTest {
         group.stop("n1");
         assertThat(machines()).isEmptyDirectory();
         Path leftByCrash = Files.createDirectory(machines().resolve("left"));
+        Path leftByChild = Files.createTempDirectory("dsfm-machine-1-2-");
+        Files.createFile(leftByChild.resolve(ProcessLock.FILE));
 
         startAgain();
 
         assertThat(List.of(reopened.get(), restored.get(), executed.get())).containsExactly(1, 0, 2);
-        assertThat(leftByCrash).doesNotExist();
+        assertThat(List.of(leftByCrash, leftByChild)).noneMatch(Files::exists);
         assertThat(FileTree.list(machines(), "*")).hasSize(1);
+    }
+
+    @Test
+    void theScrubberTakesNoFileOfACheckpointForItsOwn() throws Exception {
+        start(ON_DISK);
+        submit(3);
+        snapshots().take().join();
+
+        assertThat(snapshots().scrub(bytes -> {})).isZero();
+        assertThat(LocalSnapshotDirectory.newestIndex(RaftDirectory.of(directory.resolve("n1"), "test")))
+                .isEqualTo(localIndex())
+                .isPositive();
     }
 
     @ParameterizedTest
@@ -115,9 +134,16 @@ final class OnDiskMachineTest {
         try (GroupClient client = group.clientOf(group.awaitLeaderOtherThan("n1"))) {
             submit(client, 2);
         }
-        group.heal();
+        try (LoggedLines logged = new LoggedLines(Instance.class, Level.INFO)) {
+            group.heal();
 
-        assertThat(Set.copyOf(group.digestsAt(sequence))).hasSize(1);
+            assertThat(Set.copyOf(group.digestsAt(sequence))).hasSize(1);
+            assertThat(logged.lines())
+                    .filteredOn(line -> line.startsWith("rolled back by restoring an earlier state"))
+                    .singleElement()
+                    .asString()
+                    .contains("source=local snapshot", "entriesToReplay=");
+        }
         assertThat(executed)
                 .as("one truncated, one replayed and two new inputs")
                 .hasValue(4);

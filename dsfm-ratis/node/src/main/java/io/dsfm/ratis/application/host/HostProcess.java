@@ -3,6 +3,7 @@ package io.dsfm.ratis.application.host;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.HangDetector;
@@ -208,6 +209,7 @@ final class HostProcess {
         Object status = process.isAlive() ? "unknown" : process.exitValue();
         LOG.info("host process exited: instance={}, pid={}, status={}, {}", label, pid(), status, why);
         onEnd.run();
+        TemporaryDirectory.deleteAbandonedMachines();
     }
 
     /** Results wait for other instances, so only a shadow's CPU time matters. */

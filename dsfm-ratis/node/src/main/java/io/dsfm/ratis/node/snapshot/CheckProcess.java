@@ -8,6 +8,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.ratis.support.memory.HostMemory;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayOutputStream;
@@ -99,6 +100,7 @@ final class CheckProcess {
                 return await(child);
             } finally {
                 child.destroyForcibly().waitFor();
+                TemporaryDirectory.deleteAbandonedMachines();
             }
         } catch (IOException | UncheckedIOException e) {
             return CheckResult.inconclusive(e.toString());

@@ -13,6 +13,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.SupersededData;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.SmallFile;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -226,6 +227,7 @@ public final class DataDirectory implements AutoCloseable {
             return;
         }
         FileTree.delete(machinesIn(path)); // left by a crash, and may hold inputs that were never committed
+        TemporaryDirectory.deleteAbandonedMachines(); // of the children that the crash took with it
         if (!SmallFile.IDENTITY.isIntact(path)) {
             stored.write(path); // an earlier version wrote it without a checksum
         }

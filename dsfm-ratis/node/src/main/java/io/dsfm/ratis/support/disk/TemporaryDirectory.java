@@ -1,7 +1,9 @@
 package io.dsfm.ratis.support.disk;
 
+import io.dsfm.statemachine.internal.MachineDirectories;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +64,19 @@ public final class TemporaryDirectory implements Closeable {
         } catch (IOException e) {
             directory.close();
             throw e;
+        }
+    }
+
+    /** Deletes the on-disk states that killed processes have left in {@code java.io.tmpdir}. A later call retries any that fail. */
+    public static void deleteAbandonedMachines() {
+        Path parent = Path.of(System.getProperty("java.io.tmpdir"));
+        String[] machines = parent.toFile().list((unused, name) -> name.startsWith(MachineDirectories.PREFIX));
+        try {
+            if (machines != null && machines.length > 0) {
+                create(parent, "cleanup").close(); // its owner tells which directories are this user's
+            }
+        } catch (IOException | UncheckedIOException e) {
+            // The directory is full or not writable, which whoever needs it reports.
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -35,7 +36,7 @@ final class RocksStore extends Store implements Checkpointable, Freezable, AutoC
 
     /** Opens a directory that is empty, or has the files of a checkpoint. */
     RocksStore(Path directory) throws IOException {
-        RocksDB.loadLibrary();
+        loadLibrary(directory);
         options = new Options()
                 .setCreateIfMissing(true)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
@@ -48,6 +49,16 @@ final class RocksStore extends Store implements Checkpointable, Freezable, AutoC
         }
         byte[] saved = get(DIGEST_KEY);
         digest = saved == null ? 0 : ByteBuffer.wrap(saved).getLong();
+    }
+
+    /** Unpacks the native library where DSFM cleans up. In the temporary directory, each crash would leave a copy. */
+    private static void loadLibrary(Path directory) throws IOException {
+        try {
+            NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+        } catch (UnsatisfiedLinkError e) {
+            // The volume may be mounted noexec. The next call tries the temporary directory.
+        }
+        RocksDB.loadLibrary();
     }
 
     @Override
