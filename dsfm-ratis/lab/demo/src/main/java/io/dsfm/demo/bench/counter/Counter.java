@@ -1,6 +1,7 @@
 package io.dsfm.demo.bench.counter;
 
 import io.dsfm.statemachine.Digest64;
+import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Revertible;
@@ -19,7 +20,7 @@ import java.util.Deque;
  *
  * <p>Replies, query results and snapshots are the same 16 bytes: the count and the digest.
  */
-final class Counter implements StateMachine, Revertible {
+final class Counter implements StateMachine, Revertible, Freezable {
 
     private final Fold fold;
     private final Deque<Mark> marks = new ArrayDeque<>();
@@ -69,6 +70,17 @@ final class Counter implements StateMachine, Revertible {
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
         out.write(state());
+    }
+
+    @Override
+    public View freeze() {
+        byte[] frozen = state().clone();
+        return out -> out.write(frozen);
+    }
+
+    @Override
+    public boolean allowsLocalSnapshots() {
+        return true;
     }
 
     @Override
