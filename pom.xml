@@ -197,6 +197,11 @@
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
+                <artifactId>maelstrom</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-cli-unshaded</artifactId>
                 <version>${project.version}</version>
             </dependency>

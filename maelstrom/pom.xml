@@ -79,6 +79,17 @@
         <dependency>
             <groupId>org.jgrapht</groupId>
             <artifactId>jgrapht-core</artifactId>
+            <!-- Only algorithms that the checkers do not use need these, and the distribution would have to ship them. -->
+            <exclusions>
+                <exclusion>
+                    <groupId>org.apfloat</groupId>
+                    <artifactId>apfloat</artifactId>
+                </exclusion>
+                <exclusion>
+                    <groupId>org.jheaps</groupId>
+                    <artifactId>jheaps</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>
@@ -141,6 +152,8 @@
                             <goal>exec</goal>
                         </goals>
                         <configuration>
+                            <!-- A quick build, such as that of ./dsfm, leaves it to the scripts. -->
+                            <skip>${quick}</skip>
                             <executable>${project.basedir}/dsfm-node</executable>
                             <arguments>
                                 <argument>--archive</argument>

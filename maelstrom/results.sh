@@ -6,7 +6,7 @@ readonly MIN_OK=5
 
 # Succeeds if any operation type in the latest results has too few successes.
 is_vacuous() {
-    local results=$here/store/latest/results.edn
+    local results=$work/store/latest/results.edn
     [[ -r $results ]] || return 0
     # In :stats :by-f {:read {... :ok-count N ...} ...}; a :crash of a client is never ok.
     { tr '\n' ' ' <"$results" | grep -oE ':[a-z_-]+ +\{[^{}]*:ok-count [0-9]+' | grep -v '^:crash ' || true; } |
@@ -15,8 +15,8 @@ is_vacuous() {
 
 # Prints the latest results, one bracket, string or word per line.
 result_tokens() {
-    [[ -r $here/store/latest/results.edn ]] || return 0
-    tr '\n' ' ' <"$here/store/latest/results.edn" | grep -oE '"([^"\\]|\\.)*"|[][(){}]|[^][(){}", ]+' || true
+    [[ -r $work/store/latest/results.edn ]] || return 0
+    tr '\n' ' ' <"$work/store/latest/results.edn" | grep -oE '"([^"\\]|\\.)*"|[][(){}]|[^][(){}", ]+' || true
 }
 
 # Prints the checkers that did not find the latest history valid, such as "stats workload".
@@ -71,7 +71,7 @@ is_refuted() {
 # Prints how many partitions of the latest run cut a link, and how many there were. A partition's second history entry
 # lists the peers that each node cannot hear, as in [:isolated {"n0" #{"n1"}, "n1" #{"n0"}}]. All sets may be empty.
 count_partitions() {
-    { grep -s ':start-partition' "$here/store/latest/history.edn" || true; } |
+    { grep -s ':start-partition' "$work/store/latest/history.edn" || true; } |
         awk '/:isolated/ { all++; if (/#[{]"/) effective++ } END { print effective + 0, all + 0 }'
 }
 
@@ -79,7 +79,7 @@ count_partitions() {
 # The acknowledged operations come from jepsen.log, because the history has only relative times. Like the node logs, it
 # starts each line with the local time, although it labels that time {GMT}.
 count_elections() {
-    local logs=("$here"/store/latest/node-logs/*.log) operations=$here/store/latest/jepsen.log
+    local logs=("$work"/store/latest/node-logs/*.log) operations=$work/store/latest/jepsen.log
     [[ -r ${logs[0]} ]] || logs=(/dev/null)
     [[ -r $operations ]] || operations=/dev/null
     LC_ALL=C awk '
@@ -119,7 +119,7 @@ count_elections() {
 }
 
 count_log_lines() {
-    { cat "$here"/store/latest/node-logs/*.log 2>/dev/null || true; } | LC_ALL=C grep -acF "$1" || true
+    { cat "$work"/store/latest/node-logs/*.log 2>/dev/null || true; } | LC_ALL=C grep -acF "$1" || true
 }
 
 # Prints the share of operations that succeeded or that the application refused, and the longest time without such an answer.
@@ -187,7 +187,7 @@ may_revoke() {
 # verdict_of CODE WORKLOAD: prints the verdict on the latest run, which Maelstrom ended with exit code CODE.
 # Succeeds if the verdict is as expected. A non-zero exit code is a verdict only if Maelstrom wrote results.
 verdict_of() {
-    local code=$1 workload=$2 results=$here/store/latest/results.edn
+    local code=$1 workload=$2 results=$work/store/latest/results.edn
     # Maelstrom's statistics fail a history in which one type of operation never succeeded, even if it is linearizable.
     if { ((code == 0)) || { ((code <= 2)) && [[ $(failed_checkers) == stats ]]; }; } && is_vacuous; then
         echo "VACUOUS: fewer than $MIN_OK successes for an operation type"

@@ -20,8 +20,10 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <lib.directory>${project.build.directory}/lib</lib.directory>
         <release.directory>${project.build.directory}/release</release.directory>
-        <!-- Only `dsfm demo`, `dsfm bench` and `dsfm check` load these. -->
+        <!-- Only `dsfm demo`, `dsfm bench`, `dsfm check` and `dsfm maelstrom` load these. -->
         <lab.artifacts>asm,dsfm-bench,dsfm-check,dsfm-demo,dsfm-harness,ratis-grpc,ratis-netty</lab.artifacts>
+        <!-- Only the harness and the nodes of `dsfm maelstrom` load these. Other commands must not find their test application. -->
+        <maelstrom.artifacts>jgrapht-core,maelstrom</maelstrom.artifacts>
         <!-- Only a node with an API port loads these. -->
         <api.artifacts>dsfm-api-port-unshaded,dsfm-service,failureaccess,grpc-api,grpc-context,grpc-core,grpc-netty,grpc-protobuf,grpc-protobuf-lite,grpc-services,grpc-stub,grpc-util,gson,guava,netty-codec-http2,netty-codec-socks,netty-handler-proxy,nimbus-jose-jwt,${tracing.artifacts},perfmark-api,proto-google-common-protos,protobuf-java-util</api.artifacts>
         <tracing.artifacts>opentelemetry-api,opentelemetry-common,opentelemetry-context,opentelemetry-exporter-common,opentelemetry-exporter-otlp,opentelemetry-exporter-otlp-common,opentelemetry-exporter-sender-jdk,opentelemetry-sdk,opentelemetry-sdk-common,opentelemetry-sdk-extension-autoconfigure,opentelemetry-sdk-extension-autoconfigure-spi,opentelemetry-sdk-logs,opentelemetry-sdk-metrics,opentelemetry-sdk-trace</tracing.artifacts>
@@ -31,7 +33,7 @@
         <s3.groups>software.amazon,org.reactivestreams</s3.groups>
         <!-- Empty, or annotations that nothing reads at run time. -->
         <unused.artifacts>animal-sniffer-annotations,annotations,checker-qual,error_prone_annotations,j2objc-annotations,jsr305,listenablefuture</unused.artifacts>
-        <optional.artifacts>${api.artifacts},${export.artifacts},dsfm-archive-s3,${unused.artifacts}</optional.artifacts>
+        <optional.artifacts>${api.artifacts},${export.artifacts},dsfm-archive-s3,${maelstrom.artifacts},${unused.artifacts}</optional.artifacts>
     </properties>
 
     <dependencies>
@@ -50,6 +52,10 @@
         <dependency>
             <groupId>io.dsfm</groupId>
             <artifactId>dsfm-check</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>maelstrom</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
@@ -164,6 +170,17 @@
                         <configuration>
                             <includeArtifactIds>${lab.artifacts}</includeArtifactIds>
                             <outputDirectory>${lib.directory}/lab</outputDirectory>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>copy-maelstrom-jars</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>copy-dependencies</goal>
+                        </goals>
+                        <configuration>
+                            <includeArtifactIds>${maelstrom.artifacts}</includeArtifactIds>
+                            <outputDirectory>${lib.directory}/maelstrom</outputDirectory>
                         </configuration>
                     </execution>
                     <execution>

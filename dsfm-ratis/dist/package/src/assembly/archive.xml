@@ -32,6 +32,7 @@
                 <include>docs/**</include>
                 <include>maelstrom/README.md</include>
                 <include>maelstrom/docs/**</include>
+                <include>maelstrom/results.sh</include>
                 <include>sample-matching-engine/README.md</include>
                 <include>sample-matching-engine/docs/**</include>
                 <include>dsfm-ratis/lab/bench/README.md</include>
@@ -57,6 +58,8 @@
             <includes>
                 <include>docker/chart/rollout</include>
                 <include>docker/health</include>
+                <include>maelstrom/dsfm-node</include>
+                <include>maelstrom/run</include>
             </includes>
             <fileMode>0755</fileMode>
             <directoryMode>0755</directoryMode>

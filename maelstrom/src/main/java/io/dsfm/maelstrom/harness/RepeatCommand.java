@@ -21,6 +21,9 @@ final class RepeatCommand {
     private static final Set<String> REPLACED_VARIABLES =
             Set.of("DSFM_RELEASE", "DSFM_WORKLOAD", "DSFM_MAELSTROM_DATA", "DSFM_CLOCK_OFFSET_MILLIS");
 
+    /** {@code dsfm maelstrom} sets the variables with this prefix. One has its own command line, quoted for a shell. */
+    private static final String PROJECT_PREFIX = "DSFM_PROJECT_";
+
     private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\w./,:+-]+");
 
     private RepeatCommand() {}
@@ -33,10 +36,17 @@ final class RepeatCommand {
                 words.add(name + "=" + quote(value));
             }
         });
-        words.add(quote(System.getProperty("dsfm.maelstrom.run", "maelstrom/run")));
+        String projectCommand = environment.get(PROJECT_PREFIX + "COMMAND");
+        String script = quote(System.getProperty("dsfm.maelstrom.run", "maelstrom/run"));
+        words.add(projectCommand == null ? script : projectCommand);
         words.add("--builtin");
         words.add(options.workload());
-        values(options).forEach((name, value) -> words.add(name + " " + quote(value.toString())));
+        Map<String, Object> values = values(options);
+        if (projectCommand == null) {
+            values.put("--bin", options.binary().toAbsolutePath());
+            values.put("--store", options.store().toAbsolutePath());
+        }
+        values.forEach((name, value) -> words.add(name + " " + quote(value.toString())));
         if (!isChecked) {
             words.add("--no-check");
         }
@@ -45,7 +55,9 @@ final class RepeatCommand {
 
     /** No node reads a password, and the command ends up in reports that are passed on. */
     private static boolean shapesRun(String variable) {
-        if (REPLACED_VARIABLES.contains(variable) || variable.contains("PASSWORD")) {
+        if (REPLACED_VARIABLES.contains(variable)
+                || variable.startsWith(PROJECT_PREFIX)
+                || variable.contains("PASSWORD")) {
             return false;
         }
         return variable.matches("DSFM_\\w+") || JVM_VARIABLES.contains(variable);
@@ -68,8 +80,6 @@ final class RepeatCommand {
         values.put("--release", options.release());
         values.put("--min-ok", options.minimumOk());
         values.put("--seed", options.seed());
-        values.put("--bin", options.binary().toAbsolutePath());
-        values.put("--store", options.store().toAbsolutePath());
         return values;
     }
 

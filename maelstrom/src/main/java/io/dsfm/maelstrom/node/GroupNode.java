@@ -14,6 +14,7 @@ import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.Surroundings;
 import io.dsfm.ratis.wire.LocalTransport;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -64,16 +65,16 @@ final class GroupNode implements AutoCloseable {
             throws ConfigException, DamagedDataException, NodeStartException {
         others = all.stream().filter(id -> !id.equals(self)).toList();
         clockOffsetMillis = options.clockOffsetMillis();
+        List<StateMachineProvider> variants = options.application().variants(all.indexOf(self));
         LocalTransport transport = new LocalTransport();
         rpc = new PeerRpc(self, others, run, options.hold(), new Router(), out);
         network = new MaelstromNetwork(self, rpc, options.answer());
         tunnels = new Tunnels(transport, new HostPort(self, CLIENT_PORT), run, rpc);
-        StateMachineCatalog catalog = new StateMachineCatalog(options.providers(all.indexOf(self)));
         try {
             node = DsfmNode.launch(
-                    config(self, all, directory, options),
+                    config(self, all, directory, variants, options),
                     options.isJoining(),
-                    catalog,
+                    new StateMachineCatalog(variants),
                     new Surroundings(network, transport, this::wallClockNanos));
         } catch (ConfigException | DamagedDataException | NodeStartException | RuntimeException e) {
             tunnels.close();
@@ -87,7 +88,7 @@ final class GroupNode implements AutoCloseable {
         Supplier<GroupClient> clients = () -> GroupClient.connect(
                 new ClientOptions(addresses, GROUP, clientIds.incrementAndGet(), GroupSession.WINDOW, MAX_DEADLINE),
                 transport);
-        session = new GroupSession(clients, options.layer());
+        session = new GroupSession(clients, options.application()::mayBeRejection);
         apiPort = new ApiPortSession(clients);
         RequestHandler.Group paths = switch (options.client()) {
             case "java" -> session;
@@ -112,7 +113,8 @@ final class GroupNode implements AutoCloseable {
         return new NodeConfig.Member(id, new HostPort(id, RAFT_PORT), new HostPort(id, CLIENT_PORT));
     }
 
-    private static NodeConfig config(String self, List<String> all, Path directory, NodeOptions options) {
+    private static NodeConfig config(
+            String self, List<String> all, Path directory, List<StateMachineProvider> variants, NodeOptions options) {
         NodeConfig.Limits limits = NodeConfig.Limits.DEFAULT;
         NodeConfig.Timeouts timeouts = NodeConfig.Timeouts.DEFAULT;
         List<String> members = options.members().isEmpty() ? all : options.members();
@@ -121,8 +123,8 @@ final class GroupNode implements AutoCloseable {
                 self,
                 directory,
                 members.stream().map(GroupNode::member).toList(),
-                options.layer().providers().get(0).application(),
-                options.variantsOf(all.indexOf(self)),
+                variants.get(0).application(),
+                variants.stream().map(StateMachineProvider::variant).toList(),
                 options.release(),
                 options.arbiter(),
                 timeouts.withElection(options.electionMin(), options.electionMax())

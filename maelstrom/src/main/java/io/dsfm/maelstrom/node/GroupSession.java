@@ -7,6 +7,7 @@ import io.dsfm.ratis.client.Submission;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,15 +26,15 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
     static final int WINDOW = 1_024;
 
     private final Supplier<GroupClient> clients;
-    private final Layer layer;
+    private final Predicate<byte[]> mayBeRejection;
     private final AtomicInteger inFlight = new AtomicInteger();
     private GroupClient client;
     private boolean isClosed;
 
     /** Opens a session. Each of the {@code clients} must have an unused id and a window of {@link #WINDOW}. */
-    GroupSession(Supplier<GroupClient> clients, Layer layer) {
+    GroupSession(Supplier<GroupClient> clients, Predicate<byte[]> mayBeRejection) {
         this.clients = clients;
-        this.layer = layer;
+        this.mayBeRejection = mayBeRejection;
         this.client = clients.get();
     }
 
@@ -58,14 +59,14 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
             inFlight.decrementAndGet();
             onSettled(used, failure);
         });
-        return reply(submission, layer);
+        return reply(submission, mayBeRejection);
     }
 
     /** Returns the reply that is safe to send to a client: the released one, or the final one after a rejection. */
-    static CompletableFuture<byte[]> reply(Submission submission, Layer layer) {
+    static CompletableFuture<byte[]> reply(Submission submission, Predicate<byte[]> mayBeRejection) {
         return submission
                 .released()
-                .thenCompose(first -> layer.isRejection(first.reply())
+                .thenCompose(first -> mayBeRejection.test(first.reply())
                         ? submission.settled()
                         : CompletableFuture.completedFuture(first))
                 .thenApply(result -> result.reply());

@@ -181,14 +181,14 @@ public final class MaelstromNode implements AutoCloseable {
         ObjectNode body = message.body();
         self = body.path("node_id").asText("");
         List<String> all = Message.texts(body.path("node_ids"));
+        StartingGroup operations = new StartingGroup(group.thenApply(GroupNode::operations), System::nanoTime);
         try {
             GroupNode.requireGroup(self, all);
+            requests = new RequestHandler(self, operations, options, out, System::nanoTime);
         } catch (IllegalArgumentException e) {
             refuseInit(message, e);
             return;
         }
-        StartingGroup operations = new StartingGroup(group.thenApply(GroupNode::operations), System::nanoTime);
-        requests = new RequestHandler(self, operations, options, out, System::nanoTime);
         Daemons.start("start", () -> start(all));
         // The built-in harness has a longer timeout, and injects faults only into a node that has started.
         boolean awaitsStart = body.path("dsfm_await_start").asBoolean();

@@ -4,7 +4,6 @@ import io.dsfm.maelstrom.workload.WorkloadRouter;
 import io.dsfm.maelstrom.workload.hash.HashProvider;
 import io.dsfm.maelstrom.workload.tree.TreeProvider;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.statemachine.StateMachineProvider;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,11 +15,8 @@ import java.util.Optional;
  * The node's settings. They come from environment variables, because Maelstrom passes no per-node configuration except
  * {@code init}.
  *
- * @param workload {@code DSFM_WORKLOAD}: the Maelstrom workload; inferred from the requests by default
- * @param layer {@code DSFM_LAYER}: {@code spi} (default), or {@code service}, which has one variant and one workload
+ * @param application a user's if {@code DSFM_PROJECT_MAPPING} is set, and otherwise the bundled store
  * @param release {@code DSFM_RELEASE}: committed (default), covered or local
- * @param variants {@code DSFM_VARIANTS}: {@code alternate} (default) between the two variants from node to node, run
- *     {@code both} on each node, or run only {@code tree} or {@code hash}
  * @param data {@code DSFM_MAELSTROM_DATA}: a persistent directory with a subdirectory per node; by default a temporary
  *     directory that is deleted at exit
  * @param isKept {@code DSFM_KEEP=true}: keep the temporary directory
@@ -35,7 +31,6 @@ import java.util.Optional;
  *     otherwise.
  * @param snapshotEntries {@code DSFM_SNAPSHOT_ENTRIES}: entries between snapshots; 100 to 1,000,000,000; the default of
  *     1,000 makes short runs take snapshots
- * @param snapshotDelay {@code DSFM_SNAPSHOT_DELAY_MS}: see {@link SlowSnapshots}; 0 (default) to 60,000
  * @param segmentBytes {@code DSFM_SEGMENT_KIB}: the size of a log segment; 64 to 1,048,576, by default as in DSFM
  * @param clockOffsetMillis {@code DSFM_CLOCK_OFFSET_MILLIS}: the clock skew, at most a day; default 0
  * @param client {@code DSFM_CLIENT}: execute requests through the {@code java} client, the {@code api-port}, or
@@ -49,10 +44,8 @@ import java.util.Optional;
  * @param fault the bug to inject; none by default
  */
 record NodeOptions(
-        String workload,
-        Layer layer,
+        Application application,
         NodeConfig.Release release,
-        String variants,
         Optional<Path> data,
         boolean isKept,
         Duration electionMin,
@@ -61,7 +54,6 @@ record NodeOptions(
         Duration hold,
         Optional<Duration> deadline,
         long snapshotEntries,
-        Duration snapshotDelay,
         int segmentBytes,
         long clockOffsetMillis,
         String client,
@@ -77,23 +69,14 @@ record NodeOptions(
 
     static NodeOptions of(Map<String, String> environment) {
         Reader reader = new Reader(environment);
-        Layer layer = reader.choice("DSFM_LAYER", "spi", "service").equals("spi") ? Layer.SPI : Layer.SERVICE;
-        String workload = reader.text("DSFM_WORKLOAD", layer == Layer.SERVICE ? Layer.SERVICE_WORKLOAD : "");
-        WorkloadRouter.require(workload);
-        if (layer == Layer.SERVICE && !workload.equals(Layer.SERVICE_WORKLOAD)) {
-            throw new IllegalArgumentException("invalid value: DSFM_WORKLOAD=" + workload
-                    + ", accepted with DSFM_LAYER=service: " + Layer.SERVICE_WORKLOAD);
-        }
-        String variants =
-                reader.choice("DSFM_VARIANTS", "alternate", "both", TreeProvider.VARIANT, HashProvider.VARIANT);
+        String mapping = reader.text("DSFM_PROJECT_MAPPING", "");
+        Application application = mapping.isEmpty() ? bundledStore(reader) : userApplication(reader, mapping);
         String members = reader.text("DSFM_MEMBERS", "");
         long electionMin = reader.number("DSFM_ELECTION_MIN_MS", 1_000, 10, 60_000);
         String deadline = reader.text("DSFM_DEADLINE_MS", "");
         return new NodeOptions(
-                workload,
-                layer,
+                application,
                 NodeConfig.Release.parse(reader.text("DSFM_RELEASE", "committed")),
-                layer == Layer.SERVICE ? Layer.SERVICE_VARIANT : variants,
                 Optional.of(reader.text("DSFM_MAELSTROM_DATA", ""))
                         .filter(text -> !text.isEmpty())
                         .map(Path::of),
@@ -106,7 +89,6 @@ record NodeOptions(
                         ? Optional.empty()
                         : Optional.of(Duration.ofMillis(reader.number("DSFM_DEADLINE_MS", 0, 10, 60_000))),
                 reader.number("DSFM_SNAPSHOT_ENTRIES", 1_000, 100, 1_000_000_000),
-                Duration.ofMillis(reader.number("DSFM_SNAPSHOT_DELAY_MS", 0, 0, 60_000)),
                 (int) reader.number("DSFM_SEGMENT_KIB", NodeConfig.Snapshots.DEFAULT.segmentBytes() >> 10, 64, 1 << 20)
                         << 10,
                 reader.number("DSFM_CLOCK_OFFSET_MILLIS", 0, -DAY_MILLIS, DAY_MILLIS),
@@ -114,16 +96,64 @@ record NodeOptions(
                 reader.flag("DSFM_READ_PHASES"),
                 members.isEmpty() ? List.of() : List.of(members.split(",", -1)),
                 reader.flag("DSFM_JOIN"),
-                arbiter(reader, layer == Layer.SPI && variants.equals("both")),
-                fault(reader, layer));
+                arbiter(reader),
+                fault(reader));
     }
 
-    private static NodeConfig.Arbitration arbiter(Reader reader, boolean hasTwoInstances) {
-        String policy = reader.choice("DSFM_POLICY", "earliest", "majority");
-        if (policy.equals("majority") && hasTwoInstances) {
-            throw new IllegalArgumentException(
-                    "invalid value: DSFM_POLICY=majority, accepted with DSFM_VARIANTS=both: earliest");
+    private static BundledStore bundledStore(Reader reader) {
+        Layer layer = reader.choice("DSFM_LAYER", "spi", "service").equals("spi") ? Layer.SPI : Layer.SERVICE;
+        String workload = reader.text("DSFM_WORKLOAD", layer == Layer.SERVICE ? Layer.SERVICE_WORKLOAD : "");
+        WorkloadRouter.require(workload);
+        if (layer == Layer.SERVICE && !workload.equals(Layer.SERVICE_WORKLOAD)) {
+            throw new IllegalArgumentException("invalid value: DSFM_WORKLOAD=" + workload
+                    + ", accepted with DSFM_LAYER=service: " + Layer.SERVICE_WORKLOAD);
         }
+        String layout = reader.choice("DSFM_VARIANTS", "alternate", "both", TreeProvider.VARIANT, HashProvider.VARIANT);
+        if (layer == Layer.SPI && layout.equals("both")) {
+            requireEarliest(reader, "DSFM_VARIANTS=both");
+        }
+        if (layer == Layer.SERVICE) {
+            requireNoFault(reader, "DSFM_LAYER=service");
+        }
+        return new BundledStore(
+                workload,
+                layer,
+                layer == Layer.SERVICE ? Layer.SERVICE_VARIANT : layout,
+                Duration.ofMillis(reader.number("DSFM_SNAPSHOT_DELAY_MS", 0, 0, 60_000)),
+                fault(reader));
+    }
+
+    private static UserApplication userApplication(Reader reader, String mapping) {
+        List<String> variants = List.of(reader.text("DSFM_PROJECT_VARIANTS", "").split(",", -1));
+        if (variants.size() > 1) {
+            requireEarliest(reader, "several variants");
+        }
+        requireNoFault(reader, "dsfm maelstrom");
+        return new UserApplication(
+                reader.text("DSFM_PROJECT_APPLICATION", ""),
+                variants,
+                mapping,
+                reader.text("DSFM_PROJECT_MAPPING_CLASSPATH", ""),
+                Path.of(reader.text("DSFM_PROJECT_FAILURE", "")));
+    }
+
+    private static void requireEarliest(Reader reader, String reason) {
+        if (reader.text("DSFM_POLICY", "").equals("majority")) {
+            throw new IllegalArgumentException(
+                    "invalid value: DSFM_POLICY=majority, accepted with " + reason + ": earliest");
+        }
+    }
+
+    private static void requireNoFault(Reader reader, String reason) {
+        String kind = reader.text("DSFM_FAULT", "none");
+        if (!kind.equals("none")) {
+            throw new IllegalArgumentException(
+                    "invalid value: DSFM_FAULT=" + kind + ", accepted with " + reason + ": none");
+        }
+    }
+
+    private static NodeConfig.Arbitration arbiter(Reader reader) {
+        String policy = reader.choice("DSFM_POLICY", "earliest", "majority");
         boolean halts = reader.choice("DSFM_DISPUTE", "halt", "trust-earliest").equals("halt");
         return new NodeConfig.Arbitration(
                 policy,
@@ -131,36 +161,14 @@ record NodeOptions(
                 NodeConfig.Arbitration.DEFAULT.stall());
     }
 
-    private static VariantFault fault(Reader reader, Layer layer) {
+    private static VariantFault fault(Reader reader) {
         String kind = reader.choice("DSFM_FAULT", "none", "reply", "state", "exception");
-        if (layer == Layer.SERVICE && !kind.equals("none")) {
-            throw new IllegalArgumentException(
-                    "invalid value: DSFM_FAULT=" + kind + ", accepted with DSFM_LAYER=service: none");
-        }
         return new VariantFault(
                 VariantFault.Kind.valueOf(kind.toUpperCase(Locale.ROOT)),
                 reader.choice("DSFM_FAULT_ROLE", "leader", "follower").equals("leader"),
                 reader.choice("DSFM_FAULT_SPEED", "faster", "slower").equals("faster"));
     }
 
-    /** The providers of the node at this position in {@code node_ids}. */
-    List<StateMachineProvider> providers(int position) {
-        String faulty = position == 0 ? variantsOf(0).get(0) : "";
-        return layer.providers().stream()
-                .map(provider -> fault.applyTo(provider, provider.variant().equals(faulty)))
-                .<StateMachineProvider>map(
-                        provider -> snapshotDelay.isZero() ? provider : new SlowSnapshots(provider, snapshotDelay))
-                .toList();
-    }
-
-    /** The variants that the node at this position in {@code node_ids} runs. */
-    List<String> variantsOf(int position) {
-        return switch (variants) {
-            case "alternate" -> List.of(position % 2 == 0 ? TreeProvider.VARIANT : HashProvider.VARIANT);
-            case "both" -> List.of(TreeProvider.VARIANT, HashProvider.VARIANT);
-            default -> List.of(variants);
-        };
-    }
     /** The operation deadline for a workload, whose name is empty if it is not known yet. */
     Duration deadline(String ofWorkload) {
         return deadline.orElse(ofWorkload.equals("lin-kv") ? SHORT_DEADLINE : DEADLINE);

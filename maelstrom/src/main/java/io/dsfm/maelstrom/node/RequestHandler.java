@@ -4,13 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.protocol.ErrorCode;
 import io.dsfm.maelstrom.protocol.Message;
-import io.dsfm.maelstrom.workload.Request;
 import io.dsfm.maelstrom.workload.RequestException;
-import io.dsfm.maelstrom.workload.WorkloadRouter;
-import io.dsfm.maelstrom.workload.store.Step;
 import java.time.Duration;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -43,7 +39,7 @@ final class RequestHandler {
 
     private final String self;
     private final Group group;
-    private final WorkloadRouter workloads;
+    private final Translator translator;
     private final NodeOptions options;
     private final Outbox out;
     private final LongSupplier nanoClock;
@@ -66,7 +62,7 @@ final class RequestHandler {
         this.nanoClock = nanoClock;
         this.self = self;
         this.group = group;
-        this.workloads = new WorkloadRouter(options.workload());
+        this.translator = options.application().newTranslator();
         this.options = options;
         this.out = out;
     }
@@ -90,37 +86,37 @@ final class RequestHandler {
             seen.remove(seen.iterator().next());
         }
         try {
-            Request request = workloads.parse(message.type(), body);
-            serve(call(requestId, readNanos), request);
+            Translator.Work work = translator.translate(message.type(), body);
+            serve(call(requestId, readNanos), work);
         } catch (RequestException e) {
             error(call(requestId, readNanos), e.code(), e.getMessage());
         }
     }
 
     private Call call(RequestId requestId, long readNanos) {
-        return new Call(requestId, readNanos, options.deadline(workloads.known().orElse("")));
+        return new Call(requestId, readNanos, options.deadline(translator.workload()));
     }
 
-    private void serve(Call call, Request request) throws RequestException {
-        if (request instanceof Request.Local local) {
+    private void serve(Call call, Translator.Work work) throws RequestException {
+        if (work instanceof Translator.Local local) {
             reply(call, local.reply());
-        } else if (request instanceof Request.Update update) {
-            group.submit(encode(update.steps()), call.deadline())
+        } else if (work instanceof Translator.Update update) {
+            group.submit(bounded(update.input()), call.deadline())
                     .whenComplete((reply, failure) -> onDone(call, update.answer(), true, reply, failure));
-        } else if (request instanceof Request.Attempt attempt) {
+        } else if (work instanceof Translator.Attempt attempt) {
             Duration timeout = call.deadline().compareTo(FALLBACK_TIMEOUT) < 0 ? call.deadline() : FALLBACK_TIMEOUT;
-            group.submit(encode(attempt.steps()), timeout)
+            group.submit(bounded(attempt.input()), timeout)
                     .whenComplete((reply, failure) -> reply(call, resultOrFallback(attempt, reply, failure)));
-        } else if (request instanceof Request.Read read) {
-            group.query(encode(read.steps()), call.deadline())
+        } else if (work instanceof Translator.Read read) {
+            group.query(bounded(read.query()), call.deadline())
                     .whenComplete((reply, failure) -> onDone(call, read.answer(), false, reply, failure));
         }
     }
 
-    private ObjectNode resultOrFallback(Request.Attempt attempt, byte[] reply, @Nullable Throwable failure) {
+    private static ObjectNode resultOrFallback(Translator.Attempt attempt, byte[] reply, @Nullable Throwable failure) {
         if (failure == null) {
             try {
-                return attempt.answer().reply(options.layer().decode(reply));
+                return attempt.answer().reply(reply);
             } catch (RequestException e) {
                 LOG.warn("the group returned an error, sending the fallback reply: {}", e.getMessage());
             }
@@ -128,8 +124,7 @@ final class RequestHandler {
         return attempt.fallback();
     }
 
-    private byte[] encode(List<Step> steps) throws RequestException {
-        byte[] input = options.layer().encode(steps);
+    private static byte[] bounded(byte[] input) throws RequestException {
         if (input.length > INPUT_BYTES) {
             throw new RequestException(
                     ErrorCode.MALFORMED_REQUEST,
@@ -138,7 +133,8 @@ final class RequestHandler {
         return input;
     }
 
-    private void onDone(Call call, Request.Answer answer, boolean isUpdate, byte[] reply, @Nullable Throwable failure) {
+    private void onDone(
+            Call call, Translator.Answer answer, boolean isUpdate, byte[] reply, @Nullable Throwable failure) {
         if (failure != null) {
             // A failed read is always definite, because reads have no effect.
             ErrorCode code = isUpdate ? ErrorMapping.ofUpdate(failure) : ErrorCode.TEMPORARILY_UNAVAILABLE;
@@ -146,7 +142,7 @@ final class RequestHandler {
             return;
         }
         try {
-            reply(call, answer.reply(options.layer().decode(reply)));
+            reply(call, answer.reply(reply));
         } catch (RequestException e) {
             error(call, e.code(), e.getMessage());
         } catch (RuntimeException e) {

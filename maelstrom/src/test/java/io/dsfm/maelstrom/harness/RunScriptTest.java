@@ -476,6 +476,25 @@ final class RunScriptTest {
     }
 
     @Test
+    void aProjectHasItsOwnWorkloadsStoreAndCommand() throws Exception {
+        standIn(REFUTED, "exit 1");
+        Path project = Files.createDirectories(home.resolve("a project")).toRealPath();
+        Files.delete(module.resolve("target/maelstrom.built")); // the launcher has built the jars
+        Map<String, String> environment = Map.of(
+                "MAELSTROM_HOME", maelstrom.toString(),
+                "DSFM_PROJECT_DIRECTORY", project.toString(),
+                "DSFM_PROJECT_COMMAND", "./dsfm maelstrom --variants rocks");
+
+        Run run = run(environment, "new-workload", "--rate", "5");
+
+        assertThat(run.output())
+                .contains("new-workload: NOT VALID", "store: " + project.resolve("store/the-run"))
+                .contains(" ./dsfm maelstrom --variants rocks new-workload --rate 5")
+                .doesNotContain("DSFM_PROJECT", "building");
+        assertThat(module.resolve("store")).doesNotExist();
+    }
+
+    @Test
     void nodesBeginWithNothing() throws Exception {
         standIn(ENOUGH, "echo \"data: ${DSFM_MAELSTROM_DATA:-none}\"; exit 0");
 

@@ -19,7 +19,7 @@ class GroupSessionTest {
     private static final byte[] DONE = ReplyCodec.encode(List.of(io.dsfm.maelstrom.workload.store.Result.NONE));
 
     private final Submission submission = new Submission(new CompletableFuture<>(), new CompletableFuture<>());
-    private final CompletableFuture<byte[]> reply = GroupSession.reply(submission, Layer.SPI);
+    private final CompletableFuture<byte[]> reply = GroupSession.reply(submission, Layer.SPI::isRejection);
 
     private static Result result(long index, byte[] reply) {
         return new Result(1, index, index, index, reply, List.of());

@@ -48,6 +48,7 @@ final class LauncherTest {
             "dsfm-ratis/lab/check",
             "dsfm-ratis/lab/demo",
             "dsfm-ratis/dist/package",
+            "maelstrom",
             "sample-matching-engine");
     private static final String LIB = "dsfm-ratis/dist/package/target/lib";
     private static final Path LAUNCHER = Path.of("../../dsfm");

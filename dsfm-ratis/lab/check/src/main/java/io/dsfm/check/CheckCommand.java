@@ -5,6 +5,7 @@ import io.dsfm.check.project.Application;
 import io.dsfm.check.project.Calls;
 import io.dsfm.check.project.Project;
 import io.dsfm.check.report.CheckReport;
+import io.dsfm.check.report.ShellWords;
 import io.dsfm.check.run.Fault;
 import io.dsfm.check.run.Schedule;
 import io.dsfm.ratis.cli.CommandException;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -138,10 +138,6 @@ final class CheckCommand extends DsfmCommand {
         if (seed == null) {
             words.addAll(List.of("--seed", Long.toString(chosenSeed)));
         }
-        return words.stream().map(CheckCommand::quoted).collect(Collectors.joining(" ", "dsfm ", ""));
-    }
-
-    private static String quoted(String word) {
-        return word.matches("[\\w./,:=@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        return "dsfm " + ShellWords.join(words);
     }
 }

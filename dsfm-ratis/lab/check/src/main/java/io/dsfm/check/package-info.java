@@ -4,6 +4,8 @@
  *
  * <p>{@code project} loads the application, {@code run} drives the group and records what {@code observed} describes,
  * {@code judge} finds the faults in it, and {@code report} shows them. Nodes never have these classes on their class path.
+ *
+ * <p>{@code maelstrom} is the command {@code dsfm maelstrom}, which shares {@code project}.
  */
 @NullMarked
 package io.dsfm.check;

@@ -54,24 +54,13 @@ public record Application(Build current, @Nullable Build earlier, CheckPlan plan
             found = Optional.empty(); // it belongs to another application in the same jar
         }
         Build current = all.select(name.isEmpty() ? planned : name, variants);
-        requireOneVersion(current);
+        current.requireOneVersion();
         Build earlier = from == null ? null : loadEarlier(from, current);
         if (found.isPresent()) {
             return new Application(
                     current, earlier, found.get().plan(), found.get().name());
         }
         return new Application(current, earlier, defaultPlan(current.reload()), "");
-    }
-
-    private static void requireOneVersion(Build build) throws CommandException {
-        for (StateMachineProvider variant : build.variants()) {
-            if (variant.specificationVersion() != build.first().specificationVersion()) {
-                throw CommandException.usage("variant " + variant.variant() + " has version "
-                        + variant.specificationVersion() + ", but "
-                        + build.first().variant() + " has version "
-                        + build.first().specificationVersion() + "; set --variants to those of one version");
-            }
-        }
     }
 
     private static Build loadEarlier(Path jar, Build current) throws CommandException {

@@ -78,6 +78,17 @@ public record Build(List<Path> classPath, ClassLoader loader, List<StateMachineP
         return new Build(classPath, loader, chosen);
     }
 
+    /** Rejects variants that could not run on one node. */
+    public void requireOneVersion() throws CommandException {
+        for (StateMachineProvider variant : variants) {
+            if (variant.specificationVersion() != first().specificationVersion()) {
+                throw CommandException.usage("variant " + variant.variant() + " has version "
+                        + variant.specificationVersion() + ", but " + first().variant() + " has version "
+                        + first().specificationVersion() + "; set --variants to those of one version");
+            }
+        }
+    }
+
     /** Loads the same variants again, so that their static fields start afresh. */
     Build reload() throws CommandException {
         return load(classPath).select(first().application(), names());

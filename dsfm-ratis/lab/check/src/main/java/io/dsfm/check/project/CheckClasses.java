@@ -1,28 +1,17 @@
 package io.dsfm.check.project;
 
 import io.dsfm.ratis.cli.CommandException;
-import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.statemachine.internal.CheckPlan;
 import io.dsfm.statemachine.testkit.FaultCheck;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Modifier;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** Finds a project's {@link FaultCheck}. It needs no registration, which would be easy to forget without noticing. */
 final class CheckClasses {
-
-    private static final String SUFFIX = ".class";
 
     private CheckClasses() {}
 
@@ -36,9 +25,9 @@ final class CheckClasses {
         if (name.contains(".")) {
             return Optional.of(create(name, loader));
         }
-        List<String> all = List.copyOf(implementations(FaultCheck.class, classPath, loader));
+        List<String> all = List.copyOf(Implementations.of(FaultCheck.class, classPath, loader));
         List<String> chosen = all.stream()
-                .filter(each -> name.isEmpty() || each.matches("(.*[.$])?" + Pattern.quote(name)))
+                .filter(each -> name.isEmpty() || Implementations.isNamed(each, name))
                 .toList();
         if (chosen.size() == 1) {
             return Optional.of(create(chosen.get(0), loader));
@@ -73,55 +62,6 @@ final class CheckClasses {
         } catch (ReflectiveOperationException | RuntimeException | LinkageError | AssertionError e) {
             Throwable cause = e instanceof InvocationTargetException && e.getCause() != null ? e.getCause() : e;
             throw CommandException.usage("cannot get the kit of " + name + ": " + Application.explain(cause), e);
-        }
-    }
-
-    private static Set<String> implementations(Class<?> base, List<Path> classPath, ClassLoader loader)
-            throws CommandException, IOException {
-        String mention = constant(base);
-        Set<String> mentioning = new TreeSet<>();
-        for (Path entry : classPath) {
-            if (Files.isDirectory(entry)) {
-                addMentioning(entry, mention, mentioning);
-            } else {
-                try (FileSystem jar = FileSystems.newFileSystem(entry)) {
-                    addMentioning(jar.getPath("/"), mention, mentioning);
-                }
-            }
-        }
-        Set<String> found = new TreeSet<>();
-        for (String name : mentioning) {
-            try {
-                Class<?> type = Class.forName(name, false, loader);
-                if (type.equals(base) || !base.isAssignableFrom(type)) {
-                    continue;
-                }
-                if (Modifier.isAbstract(type.getModifiers())) {
-                    found.addAll(implementations(type, classPath, loader));
-                } else {
-                    found.add(name);
-                }
-            } catch (ClassNotFoundException | LinkageError e) {
-                // Skipping it would pass a check without the user's invariants.
-                throw CommandException.usage("cannot load " + name + ": " + Application.explain(e), e);
-            }
-        }
-        return found;
-    }
-
-    /** Returns a type's name as it occurs in the class file of every direct subtype, after the low byte of its length. */
-    private static String constant(Class<?> type) {
-        byte[] name = type.getName().replace('.', '/').getBytes(StandardCharsets.UTF_8);
-        return (char) (name.length & 0xff) + new String(name, StandardCharsets.ISO_8859_1);
-    }
-
-    private static void addMentioning(Path root, String mention, Set<String> names) throws IOException {
-        for (Path file : FileTree.files(root)) {
-            String path = root.relativize(file).toString();
-            if (path.endsWith(SUFFIX)
-                    && Files.readString(file, StandardCharsets.ISO_8859_1).contains(mention)) {
-                names.add(path.substring(0, path.length() - SUFFIX.length()).replace('/', '.'));
-            }
         }
     }
 }

@@ -61,7 +61,7 @@ record GradleBuild(Path directory) {
                 entries.addAll(testLibraries());
             } catch (IOException e) {
                 warnings.accept("cannot ask Gradle for the tests' libraries (" + e.getMessage()
-                        + "); if the FaultCheck needs any, set --test-classpath");
+                        + "); if the FaultCheck or the mapping needs any, set --test-classpath");
             }
         }
         return entries;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Where a project's classes are.
  *
  * @param classPath the application, as nodes load it
- * @param testClassPath what only the {@link FaultCheck} needs
+ * @param testClassPath what only a {@link FaultCheck} or a {@link Mapping} needs
  */
 public record Project(List<Path> classPath, List<Path> testClassPath) {
 
@@ -64,11 +64,14 @@ public record Project(List<Path> classPath, List<Path> testClassPath) {
 
     /** Returns the warning for a project without a {@link FaultCheck}. */
     public String missingCheck() {
-        List<Path> searched = Stream.concat(
-                        Stream.of(classPath.get(0)), testClassPath.stream().filter(Files::isDirectory))
-                .toList();
-        return "found no FaultCheck for this application in " + searched
+        return "found no FaultCheck for this application in " + searchedPaths()
                 + ", so no invariants are checked; if you have one, compile it with 'mvn package' or 'gradle testClasses', or set --test-classpath";
+    }
+
+    /** Returns where the user's own classes are, without the libraries. */
+    List<Path> searchedPaths() {
+        return Stream.concat(Stream.of(classPath.get(0)), testClassPath.stream().filter(Files::isDirectory))
+                .toList();
     }
 
     private static Path builtJar() throws CommandException, IOException {
