@@ -45,6 +45,7 @@ final class NodeClassPathIT {
         assertThat(node).contains("io/dsfm/ratis/node/DsfmNode.class");
         assertThat(node).as("a service brings its own copy").noneMatch(name -> name.startsWith("io/dsfm/service/"));
         assertOnlyIn(lib.resolve("lab"), LAB, node);
+        assertOnlyIn(lib.resolve("maelstrom"), List.of("io/dsfm/maelstrom/", "org/jgrapht/"), node);
         assertOnlyIn(lib.resolve("api"), API, node);
         assertOnlyIn(lib.resolve("export"), EXPORT, node);
         assertThat(node.stream().filter(name -> name.endsWith(".class") && !name.matches("(META-INF/|module-info).*")))

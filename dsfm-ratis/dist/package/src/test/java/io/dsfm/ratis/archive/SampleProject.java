@@ -47,6 +47,14 @@ record SampleProject(Path home, Path folder, String name) {
                         .toArray(String[]::new));
     }
 
+    /** Runs the project's {@code ./dsfm maelstrom}, with the words of a line and then further ones. */
+    Run maelstrom(String line, String... words) throws Exception {
+        return run(
+                folder,
+                Stream.concat(Stream.of(("./dsfm maelstrom " + line).split(" ", -1)), Stream.of(words))
+                        .toArray(String[]::new));
+    }
+
     private Run run(Path directory, String... command) throws Exception {
         Map<String, String> environment = Map.of(
                 "JAVA_HOME", System.getProperty("java.home"),
