@@ -94,6 +94,7 @@
         <kerby.version>2.1.2</kerby.version>
         <logback.version>1.6.10</logback.version>
         <metrics.version>4.2.40</metrics.version>
+        <micrometer.version>1.18.0</micrometer.version>
         <netty.version>4.2.22.Final</netty.version>
         <opentelemetry.version>1.69.1</opentelemetry.version>
         <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
@@ -462,6 +463,16 @@
                 <groupId>io.dropwizard.metrics</groupId>
                 <artifactId>metrics-core</artifactId>
                 <version>${metrics.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.micrometer</groupId>
+                <artifactId>micrometer-core</artifactId>
+                <version>${micrometer.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.micrometer</groupId>
+                <artifactId>micrometer-registry-prometheus</artifactId>
+                <version>${micrometer.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.opentelemetry</groupId>

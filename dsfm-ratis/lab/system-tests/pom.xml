@@ -104,6 +104,12 @@
             <artifactId>junit-jupiter</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- For a program that embeds a node. -->
+        <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-core</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- The PostgreSQL fixture. -->
         <dependency>
             <groupId>io.dsfm</groupId>

@@ -31,6 +31,12 @@
             <artifactId>dsfm-node-unshaded</artifactId>
             <optional>true</optional>
         </dependency>
+        <!-- For the Javadoc. It is neither included nor relocated, so that the node uses the program's. -->
+        <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-core</artifactId>
+            <optional>true</optional>
+        </dependency>
     </dependencies>
 
     <build>

@@ -13,10 +13,13 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.BlockingClientCall;
+import io.micrometer.common.KeyValue;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -129,9 +132,39 @@ final class ShadedJarsIT {
                             .set("variants[0].jar", arguments[3])
                             .start()) {
                         node.awaitReady(java.time.Duration.ofMinutes(2));
+                        // As Spring does for a bean. It fails if a signature names Micrometer, which this program lacks.
+                        for (Class<?> type : java.util.List.of(EmbeddedNode.class, EmbeddedNode.builder().getClass())) {
+                            type.getDeclaredMethods();
+                            type.getDeclaredFields();
+                            type.getDeclaredConstructors();
+                        }
                         System.out.println("ready: " + node.status());
                         System.in.read();
                     }
+                }
+            }
+            """;
+
+    private static final String WITH_MICROMETER = """
+            import io.dsfm.ratis.embedded.*;
+            import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+
+            public final class Program {
+                public static void main(String[] arguments) throws Exception {
+                    var registry = new SimpleMeterRegistry();
+                    try (EmbeddedNode node = EmbeddedNode.builder()
+                            .group("ledger")
+                            .dataDirectory(java.nio.file.Path.of("data"))
+                            .member("n1", arguments[0], arguments[1])
+                            .set("application", "ledger")
+                            .set("variants[0].variant", "heap")
+                            .set("variants[0].jar", arguments[2])
+                            .start()) {
+                        node.awaitReady(java.time.Duration.ofMinutes(2));
+                        new MicrometerMetrics(node).bindTo(registry);
+                        System.out.println(registry.getMetersAsString());
+                    }
+                    System.out.println("left: " + registry.getMeters());
                 }
             }
             """;
@@ -178,9 +211,12 @@ final class ShadedJarsIT {
     @Test
     void lackNothingThatDsfmUses() {
         assertThat(missing("io\\.dsfm\\.ratis\\..*", node, port, cli))
-                .as("only OpenTelemetry, which a program may bring")
+                .as("only OpenTelemetry and Micrometer, which a program may bring")
                 .isNotEmpty()
-                .allMatch(line -> line.matches(" +io\\.dsfm\\.ratis\\.api\\.tracing\\..*-> io\\.opentelemetry\\..*"));
+                .allMatch(
+                        line -> line.matches(" +io\\.dsfm\\.ratis\\.api\\.tracing\\..*-> io\\.opentelemetry\\..*")
+                                || line.matches(
+                                        " +io\\.dsfm\\.ratis\\.embedded\\.(MicrometerMetrics|MeterPublisher).*-> io\\.micrometer\\..*"));
     }
 
     /** They are compiled against the unshaded client, so they must not use its Netty or Protobuf types. */
@@ -281,6 +317,31 @@ final class ShadedJarsIT {
             program.process().getOutputStream().close();
             assertThat(program.finish()).doesNotContain("Exception", "Error");
         }
+    }
+
+    @Test
+    void anEmbeddedNodeReportsToTheProgramsMicrometer() throws Exception {
+        Path ledger = new LedgerJars(workspace.directory().resolve("ledger")).first();
+        String classPath =
+                path(api, client, node, older("slf4j-api"), jarOf(MeterRegistry.class), jarOf(KeyValue.class));
+        Path classes = workspace.compile("-cp", classPath, workspace.write("Program.java", WITH_MICROMETER));
+
+        String output = workspace.java(
+                "-cp",
+                classPath + ":" + classes,
+                "Program",
+                "127.0.0.1:" + freePort(),
+                "127.0.0.1:" + freePort(),
+                ledger.toString());
+
+        assertThat(output)
+                .contains("dsfm.leader(GAUGE)[group='ledger', node='n1']; value=1.0", "left: []")
+                .containsPattern("dsfm.method\\(TIMER\\).*method='Transfer'")
+                .contains("ratis.log.sync.percentile(GAUGE)");
+    }
+
+    private static Path jarOf(Class<?> type) throws URISyntaxException {
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 
     /** Returns the descriptors of a service as text, by gRPC's server reflection. */

@@ -13,10 +13,12 @@ import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.Surroundings;
 import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.support.metrics.Exposition;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.NodeThreads;
 import io.dsfm.ratis.tls.ClientTls;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -56,11 +58,19 @@ public final class EmbeddedNode implements AutoCloseable {
     private final NodeThreads threads;
     private final @Nullable ClientTls clientTls;
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
+    private final @Nullable LeadershipWatch leadership;
 
-    private EmbeddedNode(DsfmNode node, NodeThreads threads, @Nullable ClientTls clientTls) {
+    /** What to run when the node stops. Its lock also guards {@link #isStopping}. */
+    private final List<Runnable> cleanups = new ArrayList<>();
+
+    private boolean isStopping;
+
+    private EmbeddedNode(
+            DsfmNode node, NodeThreads threads, @Nullable ClientTls clientTls, @Nullable LeadershipListener listener) {
         this.node = node;
         this.threads = threads;
         this.clientTls = clientTls;
+        this.leadership = listener == null ? null : new LeadershipWatch(this, node, listener);
     }
 
     /** Returns a builder with every setting at its default. */
@@ -68,11 +78,13 @@ public final class EmbeddedNode implements AutoCloseable {
         return new NodeBuilder();
     }
 
-    static EmbeddedNode start(NodeConfig config, boolean isJoining, StateMachineCatalog catalog)
+    static EmbeddedNode start(
+            NodeConfig config, boolean isJoining, StateMachineCatalog catalog, @Nullable LeadershipListener listener)
             throws ConfigException, DamagedDataException, NodeStartException {
         ClientTls clientTls = ClientTls.of(config, "configuration");
         NodeThreads threads = new NodeThreads(config.group() + "/" + config.node(), RatisReplica::owns);
-        EmbeddedNode embedded = new EmbeddedNode(launch(config, isJoining, catalog, threads), threads, clientTls);
+        EmbeddedNode embedded =
+                new EmbeddedNode(launch(config, isJoining, catalog, threads), threads, clientTls, listener);
         threads.reportTo(embedded.node::fail);
         // Not in the node's group, because the program's callbacks run on this thread.
         Thread watch =
@@ -80,6 +92,9 @@ public final class EmbeddedNode implements AutoCloseable {
         watch.setDaemon(false);
         watch.start();
         embedded.awaitRestored();
+        if (embedded.leadership != null) {
+            embedded.leadership.start();
+        }
         return embedded;
     }
 
@@ -130,7 +145,10 @@ public final class EmbeddedNode implements AutoCloseable {
 
     private void closeOnceEnded() {
         Throwable failure = node.termination().handle((ended, thrown) -> thrown).join();
-        close();
+        if (leadership != null) {
+            leadership.end(); // without waiting for the listener, which would delay the failover
+        }
+        stop();
         if (failure == null) {
             termination.complete(null);
         } else {
@@ -175,7 +193,7 @@ public final class EmbeddedNode implements AutoCloseable {
         return node.readiness();
     }
 
-    /** Whether this node is the leader and serves clients. */
+    /** Whether this node is the leader and serves clients. To learn of changes, set a {@link LeadershipListener}. */
     public boolean isLeader() {
         return node.isLeaderReady();
     }
@@ -214,9 +232,37 @@ public final class EmbeddedNode implements AutoCloseable {
         return node.snapshot();
     }
 
+    CompletableFuture<Exposition> readMetrics() {
+        return node.readMetrics();
+    }
+
+    /** Runs a task before the node stops, or at once if that has begun. */
+    void beforeStop(Runnable cleanup) {
+        synchronized (cleanups) {
+            if (isStopping) {
+                cleanup.run();
+            } else {
+                cleanups.add(cleanup);
+            }
+        }
+    }
+
     /** Shuts down gracefully, and returns when that is complete, even if the calling thread is interrupted. */
     @Override
     public void close() {
+        if (leadership != null) {
+            leadership.end();
+            leadership.awaitLastCall();
+        }
+        stop();
+    }
+
+    private void stop() {
+        synchronized (cleanups) {
+            isStopping = true;
+            cleanups.forEach(Runnable::run);
+            cleanups.clear();
+        }
         threads.reportTo(null);
         threads.run("stop", node::close);
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Configures and starts an {@link EmbeddedNode}. Each method sets keys of the configuration file, and {@link #start}
@@ -33,6 +34,7 @@ public final class NodeBuilder {
     private final Map<String, String> values = new HashMap<>();
     private final List<StateMachineProvider> providers = new ArrayList<>();
     private boolean isJoining;
+    private @Nullable LeadershipListener leadershipListener;
 
     NodeBuilder() {}
 
@@ -130,6 +132,12 @@ public final class NodeBuilder {
         return this;
     }
 
+    /** Sets the listener that is told when the node gains or loses leadership. It replaces an earlier one. */
+    public NodeBuilder leadershipListener(LeadershipListener listener) {
+        leadershipListener = Objects.requireNonNull(listener, "listener");
+        return this;
+    }
+
     /**
      * Starts the node. Returns once it listens and has restored its snapshot, without waiting for other nodes; see {@link
      * EmbeddedNode#awaitReady}. If this throws, nothing is left running.
@@ -143,7 +151,7 @@ public final class NodeBuilder {
                 providers.isEmpty() ? StateMachineCatalog.load() : new StateMachineCatalog(providers);
         NodeConfig config = config(catalog.providers());
         HostCheck.check(config);
-        return EmbeddedNode.start(config, isJoining, catalog);
+        return EmbeddedNode.start(config, isJoining, catalog, leadershipListener);
     }
 
     /** Validates the values, with defaults for those that follow from the members and the providers. */

@@ -21,11 +21,13 @@ import io.dsfm.ratis.raft.server.RatisSettings;
 import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.memory.HeapUsage;
+import io.dsfm.ratis.support.metrics.Exposition;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.Termination;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -307,6 +309,27 @@ public final class DsfmNode implements AutoCloseable {
     /** Whether this node is the leader and serves clients. */
     public boolean isLeaderReady() {
         return parts.log().isLeaderReady();
+    }
+
+    /** Internal: returns the term in which this node is the leader and serves clients, if it is. */
+    public OptionalLong leaderTerm() {
+        if (!isLeaderReady()) {
+            return OptionalLong.empty();
+        }
+        // Not the current term, which may already be a successor's. The log gets its entries only after the role has
+        // changed.
+        long term = parts.log().lastEntry().term();
+        return leadsIn(term) ? OptionalLong.of(term) : OptionalLong.empty();
+    }
+
+    /** Internal: whether this node still leads in a term from {@link #leaderTerm}. Never blocks. */
+    public boolean leadsIn(long term) {
+        return isLeaderReady() && parts.log().term() == term;
+    }
+
+    /** Internal: reads the metrics of {@code /metrics}, except for the JVM's. */
+    public CompletableFuture<Exposition> readMetrics() {
+        return parts.pages().readMetrics();
     }
 
     /** Whether this node passes its readiness check. */

@@ -49,13 +49,16 @@ record MonitoringParts(
     HttpSite site(NodeConfig config, Members members, RatisReplica log, Execution execution, StatusReader status)
             throws ConfigException {
         LatestResults results = new LatestResults(execution, log.reader());
-        NodePages pages = new NodePages(config, members, log, execution, readiness, metrics, application);
         LivePage page = new LivePage(
                 () -> withCurrentMembers(config, members),
                 status::glance,
                 application::methodTimes,
                 ExposureCheck.mayShowResults(config) ? results::read : null);
-        return page.site(pages.pages());
+        return page.site(pages(config, members, log, execution).pages());
+    }
+
+    NodePages pages(NodeConfig config, Members members, RatisReplica log, Execution execution) {
+        return new NodePages(config, members, log, execution, readiness, metrics, application);
     }
 
     /** The configuration, with the group's current members plus this node as its member list. */

@@ -17,6 +17,7 @@ import io.dsfm.ratis.node.monitoring.CallReport;
 import io.dsfm.ratis.node.monitoring.JvmMetrics;
 import io.dsfm.ratis.node.monitoring.LocalHealth;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
+import io.dsfm.ratis.node.monitoring.NodePages;
 import io.dsfm.ratis.node.monitoring.Readiness;
 import io.dsfm.ratis.node.monitoring.StatusReader;
 import io.dsfm.ratis.node.monitoring.StopNotices;
@@ -486,6 +487,10 @@ final class NodeParts {
 
     Readiness readiness() {
         return monitoring.readiness();
+    }
+
+    NodePages pages() {
+        return monitoring.pages(config, group.members(), storage.log(), execution);
     }
 
     StorageParts storage() {

@@ -56,6 +56,17 @@ public record NodePages(
     }
 
     private CompletionStage<HttpReply> metrics(String accept) {
+        return readMetrics().thenApplyAsync(exposition -> render(exposition, accept), Daemons.POOL);
+    }
+
+    private static HttpReply render(Exposition exposition, String accept) {
+        JvmMetrics.addTo(exposition);
+        Exposition.Page page = exposition.write(accept);
+        return new HttpReply(200, page.contentType(), page.body());
+    }
+
+    /** Reads the node's own metrics, without the JVM's. */
+    public CompletableFuture<Exposition> readMetrics() {
         CompletableFuture<?> sizes =
                 application.refreshSizes().completeOnTimeout(null, SIZES_MILLIS, TimeUnit.MILLISECONDS);
         return execution
@@ -63,13 +74,12 @@ public record NodePages(
                 .scores()
                 .completeOnTimeout(List.of(), SCORES_MILLIS, TimeUnit.MILLISECONDS)
                 // Off the port's thread, so that a hung disk cannot block the health checks.
-                .thenCombineAsync(sizes, (scores, done) -> metrics(accept, scores), Daemons.POOL);
+                .thenCombineAsync(sizes, (scores, done) -> collect(scores), Daemons.POOL);
     }
 
-    private HttpReply metrics(String accept, List<InstanceScore> scores) {
+    private Exposition collect(List<InstanceScore> scores) {
         Exposition exposition = new Exposition(config.group(), config.node());
         exposition.add(metrics);
-        JvmMetrics.addTo(exposition);
         application.addTo(exposition);
         for (int i = 0; i < scores.size(); i++) {
             Instance instance = execution.instances().get(i);
@@ -86,8 +96,7 @@ public record NodePages(
         }
         log.addMetrics(
                 exposition, members.list().all().map(NodeConfig.Member::node).toList());
-        Exposition.Page page = exposition.write(accept);
-        return new HttpReply(200, page.contentType(), page.body());
+        return exposition;
     }
 
     private void add(Exposition exposition, NodeMetric metric, Instance instance, @Nullable Fault fault) {

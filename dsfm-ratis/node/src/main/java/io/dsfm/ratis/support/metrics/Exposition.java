@@ -33,6 +33,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,6 +124,11 @@ public final class Exposition {
                 .sum(histogram.sumNanos() * NANOS)
                 .labels(labels)
                 .build();
+    }
+
+    /** Passes each collected value to the reader. */
+    public void forEach(BiConsumer<MetricFamily, DataPointSnapshot> reader) {
+        families.forEach((family, points) -> points.forEach(point -> reader.accept(family, point)));
     }
 
     /**
