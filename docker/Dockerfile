@@ -14,7 +14,7 @@ RUN --mount=type=cache,target=/root/.m2 \
         tar c --ignore-failed-read --mode=a+rX bin lib docs LICENSE THIRD-PARTY.txt | tar x -C /dsfm; \
     else \
         mvn -q -B -ntp -Dquick -Drocksdb.classifier=linux64 -pl dsfm-ratis/dist/package -am package \
-        && tar xzf dsfm-ratis/dist/package/target/dsfm-*.tar.gz --strip-components=1 -C /dsfm; \
+        && tar xzf dsfm-ratis/dist/package/target/dsfm-*.tar.gz --strip-components=1 --exclude='dsfm-*/embed' -C /dsfm; \
     fi \
     && install -m 755 docker/health /dsfm-health
 

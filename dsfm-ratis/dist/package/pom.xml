@@ -278,6 +278,30 @@
 
     <profiles>
         <profile>
+            <!-- Builds the shaded jars first, for embed/. The launcher's build skips the archive, and so does not wait for them. -->
+            <id>archive</id>
+            <activation>
+                <property>
+                    <name>!assembly.skipAssembly</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>io.dsfm</groupId>
+                    <artifactId>dsfm-api-port</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+            </dependencies>
+        </profile>
+        <profile>
             <!-- Adds the SBOM, the third-party licenses and the packaged chart. -->
             <id>release</id>
             <build>

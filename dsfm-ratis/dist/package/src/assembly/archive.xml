@@ -10,6 +10,21 @@
             <outputDirectory>bin</outputDirectory>
             <fileMode>0755</fileMode>
         </file>
+        <file>
+            <source>${project.basedir}/../shaded/client/target/dsfm-client-${project.version}.jar</source>
+            <outputDirectory>embed</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${project.basedir}/../shaded/node/target/dsfm-node-${project.version}.jar</source>
+            <outputDirectory>embed</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${project.basedir}/../shaded/api-port/target/dsfm-api-port-${project.version}.jar</source>
+            <outputDirectory>embed</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
     </files>
     <!-- The modes are explicit, so that the builder's umask does not hide files from the user who runs the nodes. -->
     <fileSets>
