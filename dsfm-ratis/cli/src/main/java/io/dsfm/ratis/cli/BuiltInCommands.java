@@ -20,6 +20,7 @@ import io.dsfm.ratis.cli.node.PrepareCommand;
 import io.dsfm.ratis.cli.node.WarmUpCommand;
 import io.dsfm.ratis.cli.pairs.CallsCommand;
 import io.dsfm.ratis.cli.project.DevCommand;
+import io.dsfm.ratis.cli.project.LibrariesCommand;
 import io.dsfm.ratis.cli.project.NewCommand;
 import io.dsfm.ratis.cli.project.UpdateCommand;
 import io.dsfm.ratis.cli.recovery.ArchiveCommand;
@@ -74,6 +75,7 @@ final class BuiltInCommands {
         BY_NAME.put(WarmUpCommand.NAME, WarmUpCommand.class);
         BY_NAME.put("new", NewCommand.class);
         BY_NAME.put("update", UpdateCommand.class);
+        BY_NAME.put("libraries", LibrariesCommand.class);
         BY_NAME.put("dev", DevCommand.class);
     }
 

@@ -13,7 +13,7 @@ final class CommandList {
 
     private static final List<Task> TASKS = List.of(
             new Task("Get started", "demo", "new", "help"),
-            new Task("Develop and test", "dev", "check", "maelstrom", "bench", "update"),
+            new Task("Develop and test", "dev", "check", "maelstrom", "bench", "update", "libraries"),
             new Task("Use a group", "submit", "query", "tail", "table", "export"),
             new Task(
                     "Run a group",

@@ -19,10 +19,11 @@ import java.util.zip.CRC32;
  */
 final class LauncherText {
 
-    /** The {@link #checksum} of every released launcher, oldest first. Add one when the template changes. */
-    private static final Set<Long> RELEASED = Set.of(0xBCFCF6ABL, 0xF9F38F93L, 0xA5A3C4F4L, 0x67B59A8DL, 0x61F9CF12L);
+    /** The {@link #checksum} of every released launcher, oldest first. Add one for each build tool when the template changes. */
+    private static final Set<Long> RELEASED =
+            Set.of(0xBCFCF6ABL, 0xF9F38F93L, 0xA5A3C4F4L, 0x67B59A8DL, 0x61F9CF12L, 0xB6865CDAL);
 
-    private static final Pattern JAR = Pattern.compile("(?m)^jar=\\$here/target/([\\w.-]+)\\.jar$");
+    private static final Pattern JAR = Pattern.compile("(?m)^jar=\\$here/(?:target|build/libs)/([\\w.-]+)\\.jar$");
     private static final Pattern HOME = Pattern.compile("(?m)^(?:created|made)_by=((?:'[^']*+'|\\\\')++)$");
 
     /** One character per byte, which preserves any encoding. */
@@ -32,9 +33,9 @@ final class LauncherText {
         text = new String(file, ISO_8859_1);
     }
 
-    /** Returns this version's launcher for {@code target/JAR_NAME.jar}. */
-    static byte[] current(String jarName, String home) throws IOException {
-        return OwnArtifacts.text("common/dsfm")
+    /** Returns this version's launcher for {@code JAR_NAME.jar}. */
+    static byte[] current(BuildTool tool, String jarName, String home) throws IOException {
+        return tool.adapt(OwnArtifacts.text("common/dsfm"))
                 .replace("@application@", jarName)
                 .replace("@quoted-home@", SampleFolder.quoted(home))
                 .getBytes(UTF_8);

@@ -29,7 +29,7 @@ record PreviousLibraries(Path project, String version) {
 
     private static final int DEEPEST_BUILD_FILE = 5;
 
-    /** Returns the build files other than the project's own POM that name this version, such as the POMs of modules. */
+    /** Returns the build files other than the project's {@link BuildFile} that name this version, such as the POMs of modules. */
     List<Path> users() throws IOException {
         Pattern whole = Pattern.compile("(?<![\\w.-])" + Pattern.quote(version) + "(?![\\w.-])");
         List<Path> users = new ArrayList<>();
@@ -55,7 +55,9 @@ record PreviousLibraries(Path project, String version) {
     }
 
     private static boolean isOtherBuildFile(Path name) {
-        return name.toString().matches("(?!target/).+/pom\\.xml|\\.mvn/[^/]+\\.config");
+        return name.toString()
+                .matches(
+                        "(?!target/).+/pom\\.xml|\\.mvn/[^/]+\\.config|(?![.]).*\\.gradle(\\.kts)?|gradle/[^/]+\\.toml");
     }
 
     /** Deletes this version of the artifacts, and returns whether there was any. The user may have added other files. */

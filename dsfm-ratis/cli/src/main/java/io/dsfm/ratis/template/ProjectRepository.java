@@ -13,23 +13,33 @@ import java.util.Map;
 import java.util.zip.CRC32;
 
 /**
- * The Maven repository of a new project. It holds the DSFM artifacts that the project needs, so that the project builds
+ * The Maven repository of a project. It holds the DSFM artifacts that the project needs, so that the project builds
  * anywhere without them being published, and their sources and Javadoc for an IDE.
  *
  * <p>Threading: immutable.
  */
-final class ProjectRepository {
+public final class ProjectRepository {
 
     private static final String API = "dsfm-statemachine-api";
 
-    private static final String API_POM = """
+    private static final String PLAIN_POM = """
             <?xml version="1.0" encoding="UTF-8"?>
             <project xmlns="http://maven.apache.org/POM/4.0.0">
                 <modelVersion>4.0.0</modelVersion>
                 <groupId>io.dsfm</groupId>
                 <artifactId>%s</artifactId>
                 <version>%s</version>
-            </project>
+            %s</project>
+            """;
+
+    private static final String DEPENDENCY = """
+                <dependencies>
+                    <dependency>
+                        <groupId>io.dsfm</groupId>
+                        <artifactId>%s</artifactId>
+                        <version>${project.version}</version>
+                    </dependency>
+                </dependencies>
             """;
 
     private final String ownVersion;
@@ -43,7 +53,9 @@ final class ProjectRepository {
 
     ProjectRepository(Sample sample, String ownVersion) throws IOException {
         this.ownVersion = ownVersion;
-        poms.put(API, OwnArtifacts.isRelease() ? OwnArtifacts.publishedPom(API) : API_POM.formatted(API, ownVersion));
+        poms.put(
+                API,
+                OwnArtifacts.isRelease() ? OwnArtifacts.publishedPom(API) : PLAIN_POM.formatted(API, ownVersion, ""));
         addJars(API, "io/dsfm/statemachine/StateMachine.class");
         if (sample.needsClient() && !OwnArtifacts.isRelease()) {
             poms.put("dsfm-parent", OwnArtifacts.pom(""));
@@ -60,6 +72,24 @@ final class ProjectRepository {
             String module = OwnArtifacts.isShaded() ? "dsfm-ratis/dist/shaded/client/" : "dsfm-ratis/client/";
             add(client(), module, "io/dsfm/ratis/client/GroupClient.class");
         }
+    }
+
+    /**
+     * Returns the libraries of every sample, and the shaded client, node and API port.
+     *
+     * @param home DSFM's installation directory; empty if unknown
+     */
+    public static ProjectRepository forEmbedding(String home) throws IOException {
+        String version = SampleFolder.versions().getProperty("version");
+        ProjectRepository repository = new ProjectRepository(Sample.LEDGER, version);
+        String dependency = API;
+        for (Map.Entry<String, Path> shaded : ShadedJars.find(home, version).entrySet()) {
+            String artifact = shaded.getKey();
+            repository.poms.put(artifact, PLAIN_POM.formatted(artifact, version, DEPENDENCY.formatted(dependency)));
+            repository.jars.add(new Jar(artifact, "", Files.readAllBytes(shaded.getValue())));
+            dependency = artifact;
+        }
+        return repository;
     }
 
     private void add(String artifact, String module, String classFile) throws IOException {
@@ -82,7 +112,7 @@ final class ProjectRepository {
      * Returns the version to publish the artifacts under. Maven caches a version permanently, so only the released files
      * have the plain version. Any other build adds a checksum.
      */
-    String version() {
+    public String version() {
         if (OwnArtifacts.isRelease()) {
             return ownVersion;
         }
@@ -92,7 +122,8 @@ final class ProjectRepository {
         return ownVersion + "-" + HexFormat.of().toHexDigits((int) checksum.getValue());
     }
 
-    void write(Path repository) throws IOException {
+    /** Writes the artifacts into a directory, and leaves other versions alone. */
+    public void write(Path repository) throws IOException {
         String version = version();
         for (Map.Entry<String, String> pom : poms.entrySet()) {
             // The first version in a POM is its parent's, or else its own.

@@ -2,25 +2,21 @@ package io.dsfm.ratis.template;
 
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.TemporaryDirectory;
-import io.dsfm.ratis.template.PomText.Element;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * Updates a project that any version of {@code dsfm new} created to this version. It writes only DSFM's libraries in
- * {@code repository/}, the launcher, and single values in {@code pom.xml}.
+ * {@code repository/}, the launcher, and single values in its {@link BuildFile}.
  *
- * <p>Failure: the POM changes last, and the previous libraries are deleted only then. The project therefore builds even if
+ * <p>Failure: the build file changes last, and the previous libraries are deleted only then. The project therefore builds even if
  * the process is killed, and another run completes the update.
  *
  * <p>Threading: not thread-safe.
@@ -28,12 +24,9 @@ import java.util.regex.Pattern;
 public final class ProjectUpdate {
 
     private static final String LIBRARIES = PreviousLibraries.FOLDER;
-    private static final String VERSION_REFERENCE = "${dsfm.version}";
-    private static final String LOCAL_URL = ".*\\$\\{(project\\.)?base(dir|Uri)}/?repository/?";
 
     private final Path directory;
-    private final PomText pom;
-    private final Element versionProperty;
+    private final BuildFile build;
     /** The artifact ids that this update provides. */
     private final Set<String> artifacts = new TreeSet<>();
 
@@ -48,17 +41,25 @@ public final class ProjectUpdate {
      * @param hasNewLibraries whether the project must be built again
      */
     public record Report(
-            String version, boolean isService, boolean hasNewLibraries, List<String> changes, List<String> warnings) {}
+            String version,
+            BuildTool tool,
+            boolean isService,
+            boolean hasNewLibraries,
+            List<String> changes,
+            List<String> warnings) {}
 
     private ProjectUpdate(Path directory) throws IOException, NotAProjectException {
         this.directory = directory;
-        if (!Files.isRegularFile(directory.resolve("pom.xml"))) {
+        if (Files.isRegularFile(directory.resolve(PomFile.NAME))) {
+            build = new PomFile(directory);
+        } else if (Files.isRegularFile(directory.resolve(GradleFile.NAME))) {
+            build = new GradleFile(directory);
+        } else {
             throw new NotAProjectException(
-                    Files.isDirectory(directory) ? "it has no pom.xml" : "it is not a directory");
+                    Files.isDirectory(directory)
+                            ? "it has no pom.xml and no gradle.properties"
+                            : "it is not a directory");
         }
-        pom = new PomText(Files.readAllBytes(directory.resolve("pom.xml")));
-        versionProperty = pom.first("project/properties/dsfm\\.version")
-                .orElseThrow(() -> new NotAProjectException("pom.xml has no property dsfm.version"));
         if (!Files.isRegularFile(directory.resolve("dsfm")) && !Files.isDirectory(directory.resolve(LIBRARIES))) {
             throw new NotAProjectException("it has neither the launcher dsfm nor " + LIBRARIES);
         }
@@ -74,51 +75,45 @@ public final class ProjectUpdate {
     }
 
     private Report apply(String home) throws IOException, NotAProjectException {
-        boolean isService = Files.isDirectory(directory.resolve(LIBRARIES).resolve("dsfm-service"))
-                || ownDependencies().stream()
-                        .anyMatch(one -> pom.value(one, "artifactId").equals("dsfm-service"));
-        Properties versions = SampleFolder.versions();
-        Sample lowLevel = Files.isDirectory(directory.resolve("fix-gateway")) ? Sample.MATCHING_ENGINE : Sample.COUNTER;
+        String previous = build.version();
+        Path libraries = directory.resolve(LIBRARIES);
+        boolean embeds =
+                Files.isRegularFile(libraries.resolve("dsfm-node/" + previous + "/dsfm-node-" + previous + ".jar"));
+        // `dsfm libraries` gives the service library to any project.
+        boolean isService =
+                build.dependsOn("dsfm-service") || (!embeds && Files.isDirectory(libraries.resolve("dsfm-service")));
         ProjectRepository repository =
-                new ProjectRepository(isService ? Sample.LEDGER : lowLevel, versions.getProperty("version"));
-        String previous = pom.value(versionProperty);
+                embeds && !home.isEmpty() ? ProjectRepository.forEmbedding(home) : sampleRepository(isService);
         String version = repository.version();
         requireReplaceable(previous, version);
         boolean hasNewLibraries;
         try (FileChanges files = new FileChanges()) {
             hasNewLibraries = stageLibraries(repository, files);
             stageLauncher(home, files);
-            setVersion(previous, version);
-            if (isService) {
-                raiseProtobuf(versions.getProperty("protobuf"));
-            }
-            addTestOptions(versions.getProperty("jvm-opens"));
-            addRepository();
-            hasNewLibraries |= files.stage(directory.resolve("pom.xml"), pom.bytes());
+            build.update(version, isService, artifacts, new BuildFile.Notes(changes, warnings));
+            hasNewLibraries |= files.stage(directory.resolve(build.name()), build.bytes());
             files.commit();
         }
         makeLauncherExecutable();
         if (!previous.equals(version)) {
             deleteLibraries(previous);
         }
-        return new Report(version, isService, hasNewLibraries, List.copyOf(changes), List.copyOf(warnings));
+        return new Report(
+                version, build.tool(), isService, hasNewLibraries, List.copyOf(changes), List.copyOf(warnings));
+    }
+
+    private ProjectRepository sampleRepository(boolean isService) throws IOException {
+        Sample lowLevel = Files.isDirectory(directory.resolve("fix-gateway")) ? Sample.MATCHING_ENGINE : Sample.COUNTER;
+        return new ProjectRepository(
+                isService ? Sample.LEDGER : lowLevel, SampleFolder.versions().getProperty("version"));
     }
 
     private static void requireReplaceable(String previous, String version) throws NotAProjectException {
-        if (previous.contains("${")) {
-            throw new NotAProjectException("dsfm.version in pom.xml is " + previous, "the version itself");
-        }
-        if (Arrays.compare(numbers(previous), numbers(version)) > 0) {
+        if (BuildFile.isOlder(version, previous)) {
             throw new NotAProjectException(
                     "it uses DSFM " + previous + ", which is newer than this command",
                     "a project of DSFM " + version + " or earlier");
         }
-    }
-
-    private List<Element> ownDependencies() {
-        return pom.all(".*/dependencies/dependency").stream()
-                .filter(dependency -> pom.value(dependency, "groupId").equals("io.dsfm"))
-                .toList();
     }
 
     private boolean stageLibraries(ProjectRepository repository, FileChanges files) throws IOException {
@@ -144,8 +139,8 @@ public final class ProjectUpdate {
         PreviousLibraries libraries = new PreviousLibraries(directory, version);
         try {
             List<Path> users = new ArrayList<>(libraries.users());
-            if (isUsedThroughAnotherProperty(version)) {
-                users.add(Path.of("pom.xml"));
+            if (build.stillUses(version)) {
+                users.add(Path.of(build.name()));
             }
             if (!users.isEmpty()) {
                 warnings.add(version + " is still named in " + users
@@ -158,21 +153,12 @@ public final class ProjectUpdate {
         }
     }
 
-    private boolean isUsedThroughAnotherProperty(String version) {
-        return ownDependencies().stream()
-                .map(dependency -> pom.value(dependency, "version"))
-                .filter(value -> value.matches("\\$\\{.+}") && !value.equals(VERSION_REFERENCE))
-                .map(reference -> reference.substring("${".length(), reference.length() - 1))
-                .flatMap(name -> pom.all(".*/properties/" + Pattern.quote(name)).stream())
-                .anyMatch(property -> pom.value(property).equals(version));
-    }
-
     private void stageLauncher(String home, FileChanges files) throws IOException {
         Path file = directory.resolve("dsfm");
         if (home.isEmpty()) {
             warnings.add("the launcher dsfm is unchanged, because this command was not started by DSFM's own launcher");
         } else if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            files.stage(file, LauncherText.current(jarName(), home));
+            files.stage(file, LauncherText.current(build.tool(), build.jarName(), home));
             changes.add("dsfm: created; it runs the DSFM in " + home);
         } else {
             stageExistingLauncher(file, home, files);
@@ -183,7 +169,7 @@ public final class ProjectUpdate {
         LauncherText launcher = new LauncherText(Files.isRegularFile(file) ? Files.readAllBytes(file) : new byte[0]);
         Optional<String> jarName = launcher.jarNameIfUnedited();
         if (jarName.isPresent()) {
-            if (files.stage(file, LauncherText.current(jarName.get(), home))) {
+            if (files.stage(file, LauncherText.current(build.tool(), jarName.get(), home))) {
                 changes.add("dsfm: replaced; it runs the DSFM in " + home);
             }
             return;
@@ -205,109 +191,5 @@ public final class ProjectUpdate {
                 && !file.toFile().setExecutable(true, false)) {
             warnings.add("the launcher dsfm is not executable; run: chmod +x dsfm");
         }
-    }
-
-    private String jarName() {
-        return pom.all("project/build/finalName").stream()
-                .map(pom::value)
-                .filter(ProjectUpdate::isPlainName)
-                .findFirst()
-                .or(() -> pom.first("project/artifactId").map(pom::value).filter(ProjectUpdate::isPlainName))
-                .orElse("application");
-    }
-
-    private static boolean isPlainName(String name) {
-        return name.matches("[\\w.-]+");
-    }
-
-    private void setVersion(String previous, String version) {
-        for (Element property : pom.all(".*/properties/dsfm\\.version")) { // a profile may repeat it
-            if (!previous.equals(version) && pom.value(property).equals(previous)) {
-                set(property, "dsfm.version", version);
-            }
-        }
-        for (Element dependency : ownDependencies()) {
-            String artifact = pom.value(dependency, "artifactId");
-            Optional<Element> own = pom.child(dependency, "version");
-            String value = own.map(pom::value).orElse(VERSION_REFERENCE);
-            if (!value.equals(VERSION_REFERENCE) && !value.equals(version)) {
-                if (own.isPresent() && value.equals(previous)) {
-                    set(own.get(), "the version of " + artifact, VERSION_REFERENCE);
-                } else {
-                    warnings.add(
-                            "pom.xml keeps " + artifact + " at " + value + "; change that to " + VERSION_REFERENCE);
-                }
-            }
-            if (!artifacts.contains(artifact)) {
-                warnings.add("repository/ does not provide " + artifact + "; Maven must find " + version
-                        + " of it in another repository, see docs/reference/public-api.md");
-            }
-        }
-    }
-
-    /** The library's generated code refuses to run on an older Protobuf. A newer one is the user's choice. */
-    private void raiseProtobuf(String required) {
-        List<Element> properties = pom.all(".*/properties/protobuf\\.version").stream()
-                .filter(element -> numbers(pom.value(element)).length > 0)
-                .toList();
-        if (properties.isEmpty()) {
-            warnings.add(
-                    "pom.xml has no plain protobuf.version; make sure that protobuf-java is " + required + " or newer");
-        }
-        for (Element property : properties) {
-            if (Arrays.compare(numbers(pom.value(property)), numbers(required)) < 0) {
-                set(property, "protobuf.version", required);
-            }
-        }
-    }
-
-    /** Returns the numbers with which a version starts. */
-    private static int[] numbers(String version) {
-        return Arrays.stream(version.split("[.-]", -1))
-                .takeWhile(part -> part.matches("\\d{1,9}"))
-                .limit(3) // a checksum may follow
-                .mapToInt(Integer::parseInt)
-                .toArray();
-    }
-
-    private void set(Element element, String name, String value) {
-        changes.add("pom.xml: changed " + name + " from " + pom.value(element) + " to " + value);
-        pom.setValue(element, value);
-    }
-
-    /** Projects of 1.0 ran their tests without the options that Agrona needs. A user's own options, or a parent's, stay. */
-    private void addTestOptions(String options) {
-        boolean hasSurefire = pom.all("project/build/plugins/plugin").stream()
-                .anyMatch(plugin -> pom.value(plugin, "artifactId").equals("maven-surefire-plugin"));
-        boolean mayHaveOwn = pom.first(".*/argLine|project/parent").isPresent();
-        if (hasSurefire && !mayHaveOwn) {
-            pom.append(pom.first("project/properties").orElseThrow(), "        <argLine>" + options + "</argLine>");
-            changes.add("pom.xml: added argLine, so that tests run with the same --add-opens as nodes");
-        }
-    }
-
-    /** The first projects had no repository of their own. */
-    private void addRepository() throws IOException {
-        List<Element> repositories = pom.all(".*/repositories/repository");
-        if (repositories.stream().anyMatch(one -> pom.value(one, "url").matches(LOCAL_URL))) {
-            return;
-        }
-        if (repositories.stream().anyMatch(one -> pom.value(one, "id").equals("dsfm-api"))) {
-            warnings.add("the repository dsfm-api in pom.xml has another URL; copy the contents of repository/ there");
-            return;
-        }
-        String template = OwnArtifacts.text("common/pom.xml");
-        Optional<Element> list = pom.first("project/repositories");
-        if (list.isPresent()) {
-            pom.append(list.get(), linesOf(template, "repository"));
-        } else {
-            pom.append(pom.first("project").orElseThrow(), "\n" + linesOf(template, "repositories"));
-        }
-        changes.add("pom.xml: added the repository dsfm-api");
-    }
-
-    private static String linesOf(String template, String element) {
-        int start = template.lastIndexOf('\n', template.indexOf("<" + element + ">")) + 1;
-        return template.substring(start, template.indexOf('\n', template.indexOf("</" + element + ">")));
     }
 }

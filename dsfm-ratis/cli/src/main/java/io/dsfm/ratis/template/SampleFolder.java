@@ -10,26 +10,33 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 
 /**
- * Writes a new project: a Maven build with sample code and a test, configurations for three nodes, and a launcher.
+ * Writes a new project: a build with sample code and a test, configurations for three nodes, and a launcher.
  *
  * <p>Threading: immutable.
  *
  * @param application a valid application name
  * @param home DSFM's installation directory, for the launcher; empty if unknown
  */
-public record SampleFolder(Sample sample, String application, String packageName, String home) {
+public record SampleFolder(Sample sample, BuildTool tool, String application, String packageName, String home) {
 
     /** The placeholders in the common files for which a sample may have a text, in a file of that name. */
-    private static final List<String> ADDITIONS = List.of("about", "dependencies", "properties");
+    private static final List<String> ADDITIONS =
+            List.of("about", "dependencies", "properties", "gradle-dependencies", "gradle-properties", "gradle-tasks");
 
     private static final String VERSION = "version";
 
-    private static final List<String> COMMON = List.of("pom.xml", "README.md", "dsfm", "gitignore");
+    private static final List<String> COMMON = List.of("README.md", "dsfm", "gitignore");
 
     /** The common files of which a service has its own version. */
     private static final List<String> OF_SERVICE = List.of("pom.xml", "README.md");
+
+    /** A Maven project. */
+    public SampleFolder(Sample sample, String application, String packageName, String home) {
+        this(sample, BuildTool.MAVEN, application, packageName, home);
+    }
 
     /**
      * Writes the project, including a Maven repository with the DSFM artifacts that it needs.
@@ -59,10 +66,11 @@ public record SampleFolder(Sample sample, String application, String packageName
         Properties versions = versions();
         versions.setProperty(VERSION, repository.version());
         Map<String, String> files = new LinkedHashMap<>();
-        for (String name : COMMON) {
+        for (String name :
+                Stream.concat(tool.buildFiles.stream(), COMMON.stream()).toList()) {
             String path = name.equals("gitignore") ? ".gitignore" : name;
             String folder = sample.isService() && OF_SERVICE.contains(name) ? sample.folder() : "common";
-            files.put(path, fill(withAdditions(OwnArtifacts.text(folder + "/" + name)), versions));
+            files.put(path, fill(tool.adapt(withAdditions(OwnArtifacts.text(folder + "/" + name))), versions));
         }
         List<String> variants = List.of(sample.variants.split(",", -1));
         String node = fill(OwnArtifacts.text("common/node.yaml"), versions);
@@ -72,6 +80,9 @@ public record SampleFolder(Sample sample, String application, String packageName
         String sourcePath = sample.packageName().replace('.', '/');
         for (Map.Entry<String, String> source : sources().entrySet()) {
             String text = source.getValue().replace(sample.packageName(), packageName);
+            if (tool == BuildTool.GRADLE) {
+                text = text.replaceAll("mvn test -Dtest=\\w+Check", "gradle faultCheck");
+            }
             files.put(source.getKey().replace(sourcePath, packageName.replace('.', '/')), fill(text, versions));
         }
         return files;
@@ -102,7 +113,8 @@ public record SampleFolder(Sample sample, String application, String packageName
         return new ProjectRepository(sample, versions().getProperty(VERSION));
     }
 
-    static Properties versions() throws IOException {
+    /** Returns the versions of DSFM and of the libraries that it was tested with. */
+    public static Properties versions() throws IOException {
         Properties versions = new Properties();
         versions.load(new StringReader(OwnArtifacts.text("versions.properties")));
         return versions;

@@ -58,7 +58,8 @@ final class EmbeddingGuidesIT {
         String proto = Files.readString(template.resolve("proto/ledger.proto"));
         workspace.write("src/main/proto/ledger.proto", proto.replace("@proto-package@", "ledger"));
         Files.copy(new LedgerJars(directory.resolve("tutorial")).first(), directory.resolve("ledger.jar"));
-        // The opening example of the guide is only compiled.
+        // The examples before Spring's are only compiled.
+        List<MatchResult> examples = find(Pattern.compile("(?s)```java\\n(.*?)```"), EMBEDDING);
         workspace.write("src/main/java/ledger/Opening.java", """
                 package ledger;
                 import com.example.ledger.*;
@@ -69,9 +70,7 @@ final class EmbeddingGuidesIT {
                 import java.time.*;
                 class Opening { void run() throws Exception { %s } }
                 """.formatted(
-                        find(Pattern.compile("(?s)```java\\n(.*?)```"), EMBEDDING)
-                                .get(0)
-                                .group(1)));
+                        examples.get(0).group(1) + examples.get(1).group(1)));
         MavenProject.build(workspace);
     }
 
@@ -90,6 +89,7 @@ final class EmbeddingGuidesIT {
                 assertThat(call(curl.group(1) == null ? "GET" : curl.group(1), curl.group(2)))
                         .isEqualTo(curl.group(3));
             }
+            assertThat(call("GET", "/actuator/metrics/dsfm.leader?tag=node:n1")).contains("\"statistic\":\"VALUE\"");
             application.process().destroy();
             application.process().waitFor();
             assertThat(application.output())

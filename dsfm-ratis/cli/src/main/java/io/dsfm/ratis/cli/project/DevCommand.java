@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code dsfm dev}: runs the project in the working directory, and reloads it after each change. */
-@Command(name = "dev", description = "Runs this Maven project on one node, and reloads it when you save a file.")
+@Command(name = "dev", description = "Runs this project on one node, and reloads it when you save a file.")
 public final class DevCommand extends DsfmCommand {
 
     private static final long POLL_MILLIS = 100;
@@ -39,9 +39,10 @@ public final class DevCommand extends DsfmCommand {
 
     @Override
     public Integer call() throws Exception {
-        if (!Files.exists(DevProject.POM) || !Files.exists(Path.of("src/main"))) {
-            throw usageError("no pom.xml with src/main here; go to your service's folder, or run 'dsfm new'");
-        }
+        DevProject project = DevProject.find()
+                .orElseThrow(
+                        () -> usageError(
+                                "no pom.xml with src/main here, and no build.gradle; go to your service's folder, or run 'dsfm new'"));
         if (ToolProvider.findFirst("javac").isEmpty()) {
             throw usageError("no compiler in " + System.getProperty("java.home") + "; set JAVA_HOME to a JDK");
         }
@@ -60,7 +61,7 @@ public final class DevCommand extends DsfmCommand {
             LogConfigurator.showApplication();
             DevNode node = new DevNode(api, clients);
             try (NodeShutdown shutdown = new NodeShutdown(node::stop, Duration.ofSeconds(15), err())) {
-                return watch(node, api, clients);
+                return watch(project, node, api, clients);
             }
         } catch (IOException e) {
             throw CommandException.failed("cannot use .dsfm-dev, which --reset clears: " + e, e);
@@ -76,15 +77,14 @@ public final class DevCommand extends DsfmCommand {
     }
 
     /** Polls, because the JDK's watch service misses changes on shared folders, and takes seconds on macOS. */
-    private int watch(DevNode node, String api, String clients) throws Exception {
-        DevProject project = new DevProject();
+    private int watch(DevProject project, DevNode node, String api, String clients) throws Exception {
         Map<Path, Object> built = Map.of();
         String shown = null;
         while (true) {
-            Map<Path, Object> sources = DevProject.sources();
+            Map<Path, Object> sources = project.sources();
             Thread.sleep(POLL_MILLIS);
             // A build waits until the files have stopped changing, since an editor may save several.
-            boolean isBuildDue = !sources.equals(built) && sources.equals(DevProject.sources());
+            boolean isBuildDue = !sources.equals(built) && sources.equals(project.sources());
             if (!isBuildDue) {
                 continue;
             }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli.project;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.DsfmCommand;
+import io.dsfm.ratis.template.BuildTool;
 import io.dsfm.ratis.template.Sample;
 import io.dsfm.ratis.template.SampleFolder;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import picocli.CommandLine.TypeConversionException;
         name = "new",
         description = {
             "Creates a project for your own service or state machine.",
-            "The project has a Maven build, sample code with a test, configurations for three local nodes, and a launcher. See docs/start/tutorial.md."
+            "The project has a Maven or Gradle build, sample code with a test, configurations for three local nodes, and a launcher. See docs/start/tutorial.md."
         })
 public final class NewCommand extends DsfmCommand {
 
@@ -49,6 +50,15 @@ public final class NewCommand extends DsfmCommand {
     private Sample sample;
 
     @Option(
+            names = "--build",
+            paramLabel = "TOOL",
+            converter = ToolConverter.class,
+            defaultValue = "maven",
+            description =
+                    "The build tool: 'maven' or 'gradle' (default: ${DEFAULT-VALUE}). The matching engine needs Maven.")
+    private BuildTool tool;
+
+    @Option(
             names = "--application",
             paramLabel = "NAME",
             description = "The application name: 1 to 64 characters of a-z, 0-9 and '-' (default: the directory name).")
@@ -66,9 +76,13 @@ public final class NewCommand extends DsfmCommand {
             throw usageError(
                     "--package: found '" + javaPackage + "'; accepted: a Java package name, such as org.acme.ledger");
         }
+        if (sample == Sample.MATCHING_ENGINE && tool != BuildTool.MAVEN) {
+            throw usageError("--build: found '" + tool.label()
+                    + "'; accepted: maven, since the FIX gateway of the sample matching-engine has only a Maven build");
+        }
         requireEmpty();
         try {
-            new SampleFolder(sample, name, javaPackage, home).write(directory);
+            new SampleFolder(sample, tool, name, javaPackage, home).write(directory);
         } catch (IOException e) {
             throw CommandException.failed(
                     "the directory cannot be written: directory=" + directory + ", " + reason(e), e);
@@ -117,6 +131,16 @@ public final class NewCommand extends DsfmCommand {
             throw CommandException.usage("not a directory: " + directory, e);
         } catch (IOException e) {
             throw CommandException.failed("the directory cannot be read: " + e, e);
+        }
+    }
+
+    private static final class ToolConverter implements ITypeConverter<BuildTool> {
+        @Override
+        public BuildTool convert(String value) {
+            return Arrays.stream(BuildTool.values())
+                    .filter(tool -> tool.label().equals(value))
+                    .findFirst()
+                    .orElseThrow(() -> new TypeConversionException("found '" + value + "'; accepted: maven, gradle"));
         }
     }
 

@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli.project;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.DsfmCommand;
+import io.dsfm.ratis.template.BuildTool;
 import io.dsfm.ratis.template.NotAProjectException;
 import io.dsfm.ratis.template.ProjectUpdate;
 import io.dsfm.ratis.template.ProjectUpdate.Report;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Parameters;
         name = "update",
         description = {
             "Updates a project from 'dsfm new' to this version of DSFM.",
-            "Run it with the new version's bin/dsfm. It replaces DSFM's libraries in repository/, their versions in pom.xml, and the launcher. It keeps your edits, and does not touch sources, configuration or data. See docs/operating/upgrading-dsfm.md."
+            "Run it with the new version's bin/dsfm. It replaces DSFM's libraries in repository/, their versions in pom.xml or gradle.properties, and the launcher. It keeps your edits, and does not touch sources, configuration or data. See docs/operating/upgrading-dsfm.md."
         })
 public final class UpdateCommand extends DsfmCommand {
 
@@ -40,7 +41,7 @@ public final class UpdateCommand extends DsfmCommand {
         }
         report.warnings().forEach(warning -> printError("warning: " + warning));
         if (report.hasNewLibraries()) {
-            printNextSteps(report.isService());
+            printNextSteps(report.isService(), report.tool());
         }
         return ExitCode.OK.code();
     }
@@ -56,7 +57,7 @@ public final class UpdateCommand extends DsfmCommand {
         }
     }
 
-    private static String reason(IOException e) {
+    static String reason(IOException e) {
         if (e instanceof AccessDeniedException) {
             return "no permission for " + e.getMessage();
         }
@@ -66,17 +67,17 @@ public final class UpdateCommand extends DsfmCommand {
         return String.valueOf(e.getMessage());
     }
 
-    private void printNextSteps(boolean isService) {
+    private void printNextSteps(boolean isService, BuildTool tool) {
         print("Next, once all nodes run this version of DSFM:");
         if (isService) {
             print("  1. Increase 'version' in @Service, because the new library may execute a call differently.");
             print("  2. Copy the jar that the nodes run, and name the copy as 'jar' under 'variants' in their files.");
-            print("  3. Build the new jar: mvn package");
-            print("  4. Deploy it: ./dsfm deploy --config n1.yaml target/NAME.jar --activate");
+            print("  3. Build the new jar: " + tool.command());
+            print("  4. Deploy it: ./dsfm deploy --config n1.yaml " + tool.jarDirectory() + "/NAME.jar --activate");
             print("     The nodes need 'deploy: on'. For shards, pass --shards instead of --config.");
             print("  5. Remove 'jar' from the nodes' files again, before you delete the copy.");
         } else {
-            print("  Build the project: mvn package");
+            print("  Build the project: " + tool.command());
         }
         print("See docs/operating/upgrading-dsfm.md in DSFM's directory.");
     }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,45 @@ final class NewCommandTest {
             assertThat(config.application()).isEqualTo("my-app");
             assertThat(config.dataDirectory()).isEqualTo(folder.resolve("data/" + node));
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "MATCHING_ENGINE", mode = EnumSource.Mode.EXCLUDE)
+    void aGradleProjectHasTheLibrariesOfTheMavenProjectAndNoWordOfMaven(Sample sample) throws Exception {
+        Path folder = directory.resolve("app");
+
+        CommandRun run = CommandRun.of("new", folder.toString(), "--sample", sample.folder(), "--build", "gradle");
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(folder.resolve("pom.xml")).doesNotExist();
+        assertThat(folder.resolve("README.md")).content().contains("    gradle build ", "build/libs/app.jar");
+        for (Path file : files(folder)) {
+            if (!file.startsWith(folder.resolve("repository"))) {
+                assertThat(file).content().doesNotContainPattern("@[a-z-]+@|\\bmvn |pom\\.xml|\\btarget/");
+            }
+        }
+        String pom = new SampleFolder(sample, "app", "org.acme", "").files().get("pom.xml");
+        assertThat(Pattern.compile("<dependency>\\s*<groupId>(.*)</groupId>\\s*<artifactId>(.*)</artifactId>")
+                        .matcher(pom)
+                        .results())
+                .isNotEmpty()
+                .allSatisfy(library -> assertThat(folder.resolve("build.gradle"))
+                        .content()
+                        .contains(library.group(1) + ":" + library.group(2) + ":"));
+    }
+
+    @Test
+    void refusesABuildThatItCannotWrite() {
+        String folder = directory.resolve("app").toString();
+
+        CommandRun unknown = CommandRun.of("new", folder, "--build", "ant");
+        CommandRun engine = CommandRun.of("new", folder, "--build", "gradle", "--sample", "matching-engine");
+
+        assertThat(unknown.exitCode()).isEqualTo(2);
+        assertThat(unknown.err()).contains("found 'ant'; accepted: maven, gradle");
+        assertThat(engine.exitCode()).isEqualTo(2);
+        assertThat(engine.err()).contains("found 'gradle'; accepted: maven");
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.cli.CommandRun;
 import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.template.BuildTool;
 import io.dsfm.ratis.template.ProjectUpdate;
 import io.dsfm.ratis.template.ProjectUpdate.Report;
 import io.dsfm.ratis.template.Sample;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -61,6 +63,55 @@ final class UpdateCommandTest {
                 .anyMatch(change -> change.startsWith("dsfm: replaced"));
         assertThat(second.changes()).isEmpty();
         assertThat(second.hasNewLibraries()).isFalse();
+    }
+
+    @Test
+    void anOldGradleProjectGetsTheNewVersionsAndKeepsItsOtherBytes() throws Exception {
+        SampleFolder fresh = new SampleFolder(Sample.LEDGER, BuildTool.GRADLE, "app", "org.acme", HOME);
+        new SampleFolder(Sample.LEDGER, BuildTool.GRADLE, "app", "org.acme", "/old").write(project());
+        FileTree.delete(project().resolve("repository"));
+        Path oldLibrary = write(OLD_API, "old");
+        String properties = "\ufeffdsfmVersion = %s\r\n#dsfmVersion=0\r\nprotobufVersion=%s\r\n";
+        Path file = write("gradle.properties", properties.formatted(OLD, "4.9.0"));
+
+        Report report = ProjectUpdate.run(project(), HOME);
+
+        String protobuf =
+                fresh.files().get("gradle.properties").replaceAll("(?s).*=", "").strip();
+        assertThat(file)
+                .hasBinaryContent(
+                        properties.formatted(report.version(), protobuf).getBytes(UTF_8));
+        assertThat(Files.readString(project().resolve("dsfm")))
+                .isEqualTo(fresh.files().get("dsfm"));
+        assertThat(oldLibrary).doesNotExist();
+        assertThat(report.warnings()).isEmpty();
+        assertThat(report.changes()).anyMatch(change -> change.startsWith("dsfm: replaced"));
+        assertThat(ProjectUpdate.run(project(), HOME).changes()).isEmpty();
+    }
+
+    @Test
+    void aProjectThatEmbedsANodeGetsTheNewShadedJars() throws Exception {
+        oldProject(Sample.COUNTER);
+        edit(
+                "pom.xml",
+                pom -> pom.replace("</dependencies>", dependency("io.dsfm", "dsfm-node", OLD) + "</dependencies>"));
+        Path oldNode = write("repository/io/dsfm/dsfm-node/" + OLD + "/dsfm-node-" + OLD + ".jar", "old");
+        String version = new SampleFolder(Sample.COUNTER, "app", "org.acme", "")
+                .files()
+                .get("pom.xml")
+                .replaceAll("(?s).*<dsfm.version>(.*?)(-\\p{XDigit}{8})?<.*", "$1");
+        for (String module : List.of("client", "node", "api-port")) {
+            write("../home/embed/dsfm-" + module + "-" + version + ".jar", module);
+        }
+
+        Report report = ProjectUpdate.run(project(), directory.resolve("home").toString());
+
+        assertThat(project()
+                        .resolve("repository/io/dsfm/dsfm-node/%1$s/dsfm-node-%1$s.jar".formatted(report.version())))
+                .hasContent("node");
+        assertThat(oldNode).doesNotExist();
+        assertThat(report.warnings()).isEmpty();
+        assertThat(report.isService()).isFalse();
     }
 
     @Test
