@@ -21,7 +21,7 @@ final class LauncherText {
 
     /** The {@link #checksum} of every released launcher, oldest first. Add one for each build tool when the template changes. */
     private static final Set<Long> RELEASED =
-            Set.of(0xBCFCF6ABL, 0xF9F38F93L, 0xA5A3C4F4L, 0x67B59A8DL, 0x61F9CF12L, 0xB6865CDAL);
+            Set.of(0xBCFCF6ABL, 0xF9F38F93L, 0xA5A3C4F4L, 0x67B59A8DL, 0x61F9CF12L, 0x2DFBB856L, 0xF76DAC04L);
 
     private static final Pattern JAR = Pattern.compile("(?m)^jar=\\$here/(?:target|build/libs)/([\\w.-]+)\\.jar$");
     private static final Pattern HOME = Pattern.compile("(?m)^(?:created|made)_by=((?:'[^']*+'|\\\\')++)$");
