@@ -66,15 +66,14 @@ record CheckedData(
             EarlierVotes.setAsideIfDamaged(raft);
         }
 
-        long skimmedThrough = RaftStarter.skimmableThrough(raft);
-        LogRecovery.Outcome log = RaftStarter.prepare(config, directory, synced, skimmedThrough);
+        LogRecovery.Outcome log = RaftStarter.prepare(config, directory, synced);
         LogDamage logDamage = log.damage();
         new ConfigurationFile(raft, members.index(), members.voters(), members.observers()).repair(logDamage != null);
 
         long cutIndex = logDamage == null ? LogDamage.NO_CUT : logDamage.cutIndex();
         boolean isWhole = stored.status() == JoinStatus.FULL && logDamage == null;
         long committedIndex = isWhole ? StoredCommit.find(raft, StoredState.resultsDirectory(directory)) : -1;
-        LogFiles logFiles = new LogFiles(synced, raft.damagedFiles(), cutIndex, committedIndex, skimmedThrough);
+        LogFiles logFiles = new LogFiles(synced, raft.damagedFiles(), cutIndex, committedIndex);
         if (joinDamage == null && logDamage == null) {
             return new CheckedData(stored, log, logFiles, null);
         }

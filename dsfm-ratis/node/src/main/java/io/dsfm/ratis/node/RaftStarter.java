@@ -10,7 +10,6 @@ import io.dsfm.ratis.node.instance.StorageFaults;
 import io.dsfm.ratis.node.release.MachineCreationException;
 import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.RaftListener;
-import io.dsfm.ratis.raft.segment.SegmentOutline;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.raft.storage.DamagedLogException;
 import io.dsfm.ratis.raft.storage.LogRecovery;
@@ -19,7 +18,6 @@ import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.results.NewestResult;
 import io.dsfm.ratis.stored.results.StoredResults;
-import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -57,7 +55,7 @@ final class RaftStarter {
     }
 
     /** Checks the log, and repairs what needs no other node. */
-    static LogRecovery.Outcome prepare(NodeConfig config, Path directory, SyncedEntryFile synced, long skimmedThrough)
+    static LogRecovery.Outcome prepare(NodeConfig config, Path directory, SyncedEntryFile synced)
             throws NodeStartException {
         RaftDirectory group = RaftDirectory.of(directory, config.group());
         LogRecovery.Snapshots snapshots = snapshot -> SnapshotFile.isIntact(snapshot.file());
@@ -70,22 +68,12 @@ final class RaftStarter {
                     NewestResult.in(StoredState.resultsDirectory(directory)).orElse(new NewestResult(0, -1));
             Watermark released = new Watermark(0, newest.index(), newest.sequence());
             boolean isAlone = config.members().size() == 1;
-            return new LogRecovery(group, synced, snapshots, released, isAlone, hasCleanShutdown, skimmedThrough).run();
+            return new LogRecovery(group, synced, snapshots, released, isAlone, hasCleanShutdown).run();
         } catch (DamagedLogException e) {
             throw damaged(config, group, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw new NodeStartException(
                     Kind.FAILED, DiskFault.explain("cannot read the stored log: directory=" + group.path(), e), e);
-        }
-    }
-
-    /** The index through which the start need not verify the log, or -1. */
-    static long skimmableThrough(RaftDirectory group) {
-        try {
-            long restoredIndex = Math.max(group.newestSnapshot().index(), LocalSnapshotDirectory.newestIndex(group));
-            return SegmentOutline.skimmableThrough(group.segments(), restoredIndex);
-        } catch (IOException e) {
-            return -1; // there is no log yet, or prepare() reports it
         }
     }
 

@@ -12,7 +12,6 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.stored.directory.DataDirectory;
-import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.ProcessLock;
 import io.dsfm.statemachine.Checkpointable;
@@ -91,9 +90,9 @@ final class OnDiskMachineTest {
         snapshots().take().join();
 
         assertThat(snapshots().scrub(bytes -> {})).isZero();
-        assertThat(LocalSnapshotDirectory.newestIndex(RaftDirectory.of(directory.resolve("n1"), "test")))
-                .isEqualTo(localIndex())
-                .isPositive();
+        assertThat(localIndex()).isPositive();
+        assertThat(RaftDirectory.of(directory.resolve("n1"), "test").localSnapshots())
+                .isDirectoryRecursivelyContaining("glob:**/checkpoint/state");
     }
 
     @ParameterizedTest

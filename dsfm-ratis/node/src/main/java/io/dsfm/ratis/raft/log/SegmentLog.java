@@ -4,7 +4,6 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
-import io.dsfm.ratis.raft.segment.SegmentOutline;
 import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.support.disk.DamagedFiles;
@@ -68,7 +67,6 @@ public final class SegmentLog implements RaftLog {
     private final Object voteLock = new Object();
     private final long cutIndex;
     private final long committedAtStart;
-    private final long skimmedThrough;
     private final long segmentBytesMax;
     private final int entryBytesMax;
     private final Segments segments = new Segments();
@@ -100,7 +98,6 @@ public final class SegmentLog implements RaftLog {
         this.damagedFiles = others.damaged();
         this.cutIndex = others.cutIndex();
         this.committedAtStart = others.committedIndex();
-        this.skimmedThrough = others.skimmedThrough();
         this.segmentBytesMax =
                 RaftServerConfigKeys.Log.segmentSizeMax(properties).getSize();
         this.entryBytesMax =
@@ -154,14 +151,7 @@ public final class SegmentLog implements RaftLog {
 
     private void load(SegmentName name, Consumer<LogEntryProto> configurations) throws IOException {
         Segment segment = new Segment(name);
-        SegmentOutline outline = name.endIndex() <= skimmedThrough ? SegmentOutline.tryRead(name) : null;
-        if (outline == null) {
-            index(name, segment, configurations);
-        } else {
-            for (int recordBytes : outline.recordBytes()) {
-                segment.add(outline.term(), LogEntryBodyCase.STATEMACHINELOGENTRY, recordBytes, null);
-            }
-        }
+        index(name, segment, configurations);
         if (segment.isEmpty()) {
             segment.file.delete();
             return;

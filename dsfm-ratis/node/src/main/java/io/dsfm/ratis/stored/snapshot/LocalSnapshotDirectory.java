@@ -7,7 +7,6 @@ import io.dsfm.ratis.core.base.key.KeyFiles;
 import io.dsfm.ratis.core.base.key.KeyStorage;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.Versions;
-import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.KeyFile;
@@ -106,20 +105,6 @@ public final class LocalSnapshotDirectory implements KeyFiles {
         }
         EntryId entry = new EntryId(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
         return new LocalSnapshotDirectory(path, entry, identity, null, new WriteControl(false), true);
-    }
-
-    /** Returns the last index of a group's newest local snapshot, according to its name, or -1. */
-    public static long newestIndex(RaftDirectory group) throws IOException {
-        long newest = -1;
-        if (Files.isDirectory(group.localSnapshots())) {
-            for (Path path : FileTree.list(group.localSnapshots(), "*")) {
-                Matcher name = NAME.matcher(String.valueOf(path.getFileName()));
-                if (name.matches() && Files.exists(path.resolve(STATE))) {
-                    newest = Math.max(newest, Long.parseLong(name.group(2)));
-                }
-            }
-        }
-        return newest;
     }
 
     /** Returns the files of one instance. */
