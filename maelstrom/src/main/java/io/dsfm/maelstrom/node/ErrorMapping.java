@@ -24,6 +24,11 @@ final class ErrorMapping {
                 : ErrorCode.CRASH;
     }
 
+    /** Whether the query itself has failed. The client retries the refusals that a fault causes, until its deadline. */
+    static boolean isFailureOfQuery(Throwable failure) {
+        return cause(failure) instanceof RefusedException refused && refused.reason() == RefusedException.Reason.OTHER;
+    }
+
     /** The error for an input that the store rejected. The input is in the log but changed nothing. */
     static RequestException of(Status status) {
         return switch (status) {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: any thread; the lock lets one at a time into the user's code.
  *
- * <p>Failure: if the mapping throws, the client gets an indefinite error. Checkers accept those, so the history could still be
+ * <p>Failure: if the mapping or a query throws, the client gets an error. Checkers accept those, so the history could still be
  * valid. The failure is therefore also written to a file, which makes {@code dsfm maelstrom} stop the test.
  */
 final class MappingTranslator implements Translator {
@@ -73,15 +73,24 @@ final class MappingTranslator implements Translator {
     private RequestException report(String subject, Throwable thrown) {
         String summary = "the mapping failed: class=" + mapping.getClass().getName() + ", " + subject;
         LOG.error("{}", summary, thrown);
+        stopTest(summary + "\n" + describe(thrown));
+        return new RequestException(ErrorCode.CRASH, summary + ", " + thrown);
+    }
+
+    @Override
+    public void onQueryFailed(String reason) {
+        stopTest("the application failed to answer a query: " + reason);
+    }
+
+    private void stopTest(String why) {
         try {
             // Renamed, so that the command never reads half of it.
             Path draft = Files.createTempFile(failureFile.toAbsolutePath().getParent(), "failure", ".part");
-            Files.writeString(draft, summary + "\n" + describe(thrown));
+            Files.writeString(draft, why);
             Files.move(draft, failureFile, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            LOG.error("cannot report the mapping's failure: file={}, {}", failureFile, e.toString());
+            LOG.error("cannot report the failure: file={}, {}", failureFile, e.toString());
         }
-        return new RequestException(ErrorCode.CRASH, summary + ", " + thrown);
     }
 
     /** The exception with its frames, down to the first one of this node. */

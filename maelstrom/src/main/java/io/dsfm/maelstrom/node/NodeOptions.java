@@ -30,7 +30,7 @@ import java.util.Optional;
  *     timeout; 10 to 60,000. Empty selects 750 for {@code lin-kv}, whose clients may time out after a second, and 3,500
  *     otherwise.
  * @param snapshotEntries {@code DSFM_SNAPSHOT_ENTRIES}: entries between snapshots; 100 to 1,000,000,000; the default of
- *     1,000 makes short runs take snapshots
+ *     1,000, or 100 for a user's application, makes short runs take snapshots
  * @param segmentBytes {@code DSFM_SEGMENT_KIB}: the size of a log segment; 64 to 1,048,576, by default as in DSFM
  * @param clockOffsetMillis {@code DSFM_CLOCK_OFFSET_MILLIS}: the clock skew, at most a day; default 0
  * @param client {@code DSFM_CLIENT}: execute requests through the {@code java} client, the {@code api-port}, or
@@ -88,7 +88,7 @@ record NodeOptions(
                 deadline.isEmpty()
                         ? Optional.empty()
                         : Optional.of(Duration.ofMillis(reader.number("DSFM_DEADLINE_MS", 0, 10, 60_000))),
-                reader.number("DSFM_SNAPSHOT_ENTRIES", 1_000, 100, 1_000_000_000),
+                reader.number("DSFM_SNAPSHOT_ENTRIES", mapping.isEmpty() ? 1_000 : 100, 100, 1_000_000_000),
                 (int) reader.number("DSFM_SEGMENT_KIB", NodeConfig.Snapshots.DEFAULT.segmentBytes() >> 10, 64, 1 << 20)
                         << 10,
                 reader.number("DSFM_CLOCK_OFFSET_MILLIS", 0, -DAY_MILLIS, DAY_MILLIS),

@@ -136,6 +136,9 @@ final class RequestHandler {
     private void onDone(
             Call call, Translator.Answer answer, boolean isUpdate, byte[] reply, @Nullable Throwable failure) {
         if (failure != null) {
+            if (!isUpdate && ErrorMapping.isFailureOfQuery(failure)) {
+                translator.onQueryFailed(String.valueOf(ErrorMapping.cause(failure).getMessage()));
+            }
             // A failed read is always definite, because reads have no effect.
             ErrorCode code = isUpdate ? ErrorMapping.ofUpdate(failure) : ErrorCode.TEMPORARILY_UNAVAILABLE;
             error(call, code, ErrorMapping.cause(failure).getMessage());

@@ -15,6 +15,9 @@ interface Translator {
     /** The workload's name, or empty if it is not known yet. */
     String workload();
 
+    /** The application has failed to answer a query, and a retry would fail too. */
+    default void onQueryFailed(String reason) {}
+
     /** What the node does for a request. */
     sealed interface Work {}
 

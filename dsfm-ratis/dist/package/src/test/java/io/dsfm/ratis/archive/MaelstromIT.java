@@ -7,6 +7,7 @@ import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -73,9 +74,21 @@ final class MaelstromIT {
         assertThat(run.output()).contains("the mapping failed", "unknown request: cas", "LinKvMapping.java:");
     }
 
+    @Test
+    void aQueryThatThrowsStopsTheTest() throws Exception {
+        Path jar = patchedJar("src/main/java/com/example/rocks/Store.java", "query.get(key);", "query.get(key, 1, -1);");
+
+        Run run = store.maelstrom(
+                "--builtin lin-kv --node-count 1 --nemesis none --time-limit 60", "--jar", jar.toString());
+
+        assertThat(run.exitCode()).as(run.output()).isEqualTo(NO_VERDICT);
+        assertThat(run.output()).contains("failed to answer a query", "IndexOutOfBoundsException");
+    }
+
     private static Path patchedJar(String file, String text, String replacement) throws Exception {
         Path source = store.folder().resolve(file);
-        Path jar = Files.copy(store.jar(), store.jar().resolveSibling(source.getFileName() + ".jar"));
+        Path jar = Files.createTempFile(store.jar().getParent(), "patched", ".jar");
+        Files.copy(store.jar(), jar, StandardCopyOption.REPLACE_EXISTING);
         SampleProject.patch(jar, source, store.jar() + File.pathSeparator + store.libraries(), text, replacement);
         return jar;
     }
