@@ -154,6 +154,9 @@ public final class EmbeddedNode implements AutoCloseable {
         } else {
             termination.completeExceptionally(failure instanceof CompletionException ? failure.getCause() : failure);
         }
+        if (leadership != null) {
+            leadership.awaitLastCall(); // only this thread keeps the JVM alive for it
+        }
     }
 
     /** The validated configuration. */
