@@ -42,6 +42,8 @@ final class SystemdIT {
             members: [{node: n1, raft-address: '127.0.0.1:7000', client-address: '127.0.0.1:8000'}]
             """;
 
+    private static final String SMALL_DISK = "/var/lib/dsfm/small";
+
     @TempDir
     private static Path folder;
 
@@ -59,6 +61,8 @@ final class SystemdIT {
                 CONFIG,
                 "dsfm/typo.yaml",
                 CONFIG + "relase: local\n",
+                "dsfm/full.yaml",
+                CONFIG.replace("/var/lib/dsfm/data", SMALL_DISK + "/data").replace("000'", "001'"),
                 "dsfm/heap.yaml",
                 CONFIG,
                 "dsfm/heap.env",
@@ -127,6 +131,23 @@ final class SystemdIT {
         Network.await("systemd has restarted the node", () -> restarts("dsfm@good") == 1);
         assertThat(machine.output("dsfm", "query", "--deadline", "2m", "--nodes", "127.0.0.1:8000", "value"))
                 .contains("value 5");
+    }
+
+    @Test
+    void aNodeReturnsOnceItsDiskHasRoomAfterManyFailures() throws Exception {
+        machine.output("sh", "-ec", "mkdir -p $0; mount -n -t tmpfs -o size=256m tmpfs $0", SMALL_DISK);
+        systemctl("start", "dsfm@full");
+        machine.output("dsfm", "bootstrap", "--deadline", "2m", "--config", "/etc/dsfm/full.yaml");
+        machine.output("dsfm", "submit", "--deadline", "2m", "--nodes", "127.0.0.1:8001", "add 5");
+
+        machine.run("sh", "-c", "cat /dev/zero >$0/filler", SMALL_DISK);
+        systemctl("kill", "--signal=KILL", "dsfm@full");
+        Network.await("the node has failed more than ten times", () -> restarts("dsfm@full") > 10);
+        machine.output("rm", SMALL_DISK + "/filler");
+
+        assertThat(machine.output("dsfm", "submit", "--deadline", "2m", "--nodes", "127.0.0.1:8001", "add 1"))
+                .contains("value 6");
+        assertThat(machine.log("dsfm@full")).contains("the disk is full");
     }
 
     private static void awaitFailure(String unit, int maxRestarts) throws Exception {
