@@ -137,7 +137,8 @@ final class RequestHandler {
             Call call, Translator.Answer answer, boolean isUpdate, byte[] reply, @Nullable Throwable failure) {
         if (failure != null) {
             if (!isUpdate && ErrorMapping.isFailureOfQuery(failure)) {
-                translator.onQueryFailed(String.valueOf(ErrorMapping.cause(failure).getMessage()));
+                translator.onQueryFailed(
+                        String.valueOf(ErrorMapping.cause(failure).getMessage()));
             }
             // A failed read is always definite, because reads have no effect.
             ErrorCode code = isUpdate ? ErrorMapping.ofUpdate(failure) : ErrorCode.TEMPORARILY_UNAVAILABLE;

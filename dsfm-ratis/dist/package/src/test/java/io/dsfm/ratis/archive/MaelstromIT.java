@@ -76,7 +76,8 @@ final class MaelstromIT {
 
     @Test
     void aQueryThatThrowsStopsTheTest() throws Exception {
-        Path jar = patchedJar("src/main/java/com/example/rocks/Store.java", "query.get(key);", "query.get(key, 1, -1);");
+        Path jar =
+                patchedJar("src/main/java/com/example/rocks/Store.java", "query.get(key);", "query.get(key, 1, -1);");
 
         Run run = store.maelstrom(
                 "--builtin lin-kv --node-count 1 --nemesis none --time-limit 60", "--jar", jar.toString());
