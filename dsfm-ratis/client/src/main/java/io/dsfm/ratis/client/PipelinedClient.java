@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,9 @@ final class PipelinedClient implements GroupClient {
     /** How long a silent shard may block a thread that has calls for other shards. Covers an ordinary failover. */
     private static final long SILENCE_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** How often a thread that waits for the window checks whether callbacks keep taking all of it. */
+    private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final SecureRandom IDS = new SecureRandom();
 
     private final ClientOptions options;
@@ -44,6 +48,9 @@ final class PipelinedClient implements GroupClient {
     private final Runnable drain;
     /** Completes when the client has stopped, with the termination future of its event loop. */
     private final CompletableFuture<Future<?>> ended = new CompletableFuture<>();
+
+    /** How many calls from callbacks have found the window full. Only the event loop writes it. */
+    private final AtomicLong overdrafts = new AtomicLong();
 
     private PipelinedClient(ClientOptions options, Transport transport) {
         this.options = options;
@@ -146,8 +153,10 @@ final class PipelinedClient implements GroupClient {
     private boolean awaitPermit(Request request, boolean endsOnSilence) {
         if (eventLoop.inEventLoop()) {
             overdraw(); // only this thread can make room
+            overdrafts.incrementAndGet();
             return true;
         }
+        long overdraftsMax = overdrafts.get() + options.window();
         try {
             long leftNanos;
             do {
@@ -155,7 +164,11 @@ final class PipelinedClient implements GroupClient {
                         ? Math.min(request.deadlineNanos, agent.silentSinceNanos() + SILENCE_MAX_NANOS)
                         : request.deadlineNanos;
                 leftNanos = endNanos - ClientClock.nanos();
-                if (queue.tryReserve(leftNanos)) {
+                if (queue.tryReserve(Math.min(leftNanos, RECHECK_NANOS))) {
+                    return true;
+                }
+                if (overdrafts.get() >= overdraftsMax) { // more chains than the window holds never free a permit
+                    overdraw();
                     return true;
                 }
             } while (leftNanos > 0);

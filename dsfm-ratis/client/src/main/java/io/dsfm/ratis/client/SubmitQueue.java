@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: any thread adds; the event loop drains and releases permits.
  *
- * <p>Invariants: every queued request holds a permit, so only calls from callbacks can make the queue exceed the window.
+ * <p>Invariants: every queued request holds a permit, so the queue exceeds the window only while callbacks make calls.
  */
 final class SubmitQueue {
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -138,6 +139,29 @@ class GroupClientTest {
         });
 
         assertThat(chained.join().requestNumber()).isEqualTo(1_001);
+    }
+
+    @Test
+    void chainsThatExceedTheWindowLetOtherThreadsIn() {
+        AtomicBoolean isDone = new AtomicBoolean();
+        inCallback(() -> {
+                    for (int i = 0; i < 1_100; i++) {
+                        submitUntil(isDone);
+                    }
+                    return completedFuture(true);
+                })
+                .join();
+
+        CompletableFuture<Result> plain = client.submit(new byte[1]);
+        isDone.set(true);
+
+        assertThat(plain).succeedsWithin(DEADLINE);
+    }
+
+    private void submitUntil(AtomicBoolean isDone) {
+        if (!isDone.get()) {
+            var unused = client.submit(new byte[1]).thenRun(() -> submitUntil(isDone));
+        }
     }
 
     @Test
