@@ -45,7 +45,7 @@ public interface Checkpointable {
      * Whether the store never changes this file of a checkpoint, not even after reopening it. DSFM hard-links such a file into
      * the new directory without reading it, so the store must detect damage itself. It verifies and copies all other files.
      *
-     * @param file the path within the checkpoint
+     * @param file the path within the checkpoint, or within the machine's directory when DSFM estimates the space for a copy
      */
     default boolean isImmutable(Path file) {
         return false;

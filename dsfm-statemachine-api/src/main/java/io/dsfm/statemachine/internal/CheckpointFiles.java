@@ -3,6 +3,7 @@ package io.dsfm.statemachine.internal;
 import io.dsfm.statemachine.Checkpointable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -32,6 +34,9 @@ final class CheckpointFiles implements KeptFiles {
     private static final int FORMAT = 1;
     private static final String DIRECTORY = "checkpoint";
     private static final int BUFFER_BYTES = 64 << 10;
+
+    /** A checkpoint leaves free one part in this many of what it copies. */
+    private static final int RESERVE_DIVISOR = 16;
 
     /** The names are stored. */
     private enum Kind {
@@ -65,6 +70,7 @@ final class CheckpointFiles implements KeptFiles {
     }
 
     private View take(Checkpointable machine) throws IOException {
+        requireRoom(machine);
         MachineDirectories.Directory staging = wrapper.directories().create();
         View view = null;
         try {
@@ -77,6 +83,30 @@ final class CheckpointFiles implements KeptFiles {
                 staging.close();
             }
         }
+    }
+
+    /** The machine cannot be stopped while it copies its files, and a node exits if its log then finds the disk full. */
+    private void requireRoom(Checkpointable machine) throws IOException {
+        File live = wrapper.directory().toFile();
+        long copiedBytes = mutableBytes(live, machine);
+        long freeBytes = live.getUsableSpace();
+        if (freeBytes < copiedBytes + copiedBytes / RESERVE_DIVISOR && live.getTotalSpace() > 0) {
+            throw new IOException("No space left on device for a copy of the mutable files: sizeBytes=" + copiedBytes
+                    + ", freeBytes=" + freeBytes);
+        }
+    }
+
+    /** The store may delete files meanwhile, which {@link File} counts as empty. */
+    private long mutableBytes(File directory, Checkpointable machine) {
+        long bytes = 0;
+        for (File file : Objects.requireNonNullElse(directory.listFiles(), new File[0])) {
+            if (Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
+                bytes += mutableBytes(file, machine);
+            } else if (!machine.isImmutable(wrapper.directory().relativize(file.toPath()))) {
+                bytes += file.length();
+            }
+        }
+        return bytes;
     }
 
     /** Lists each directory before its files, starting with the root. */

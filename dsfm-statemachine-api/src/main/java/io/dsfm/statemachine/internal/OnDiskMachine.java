@@ -73,6 +73,10 @@ public final class OnDiskMachine implements InvocationHandler {
         return opened.machine;
     }
 
+    Path directory() {
+        return opened.directory.path();
+    }
+
     MachineDirectories.Source directories() {
         return directories;
     }
