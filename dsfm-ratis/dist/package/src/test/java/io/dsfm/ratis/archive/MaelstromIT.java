@@ -83,7 +83,7 @@ final class MaelstromIT {
                 "--builtin lin-kv --node-count 1 --nemesis none --time-limit 60", "--jar", jar.toString());
 
         assertThat(run.exitCode()).as(run.output()).isEqualTo(NO_VERDICT);
-        assertThat(run.output()).contains("failed to answer a query", "IndexOutOfBoundsException");
+        assertThat(run.output()).contains("failed to answer a query", "the query was not answered");
     }
 
     private static Path patchedJar(String file, String text, String replacement) throws Exception {
