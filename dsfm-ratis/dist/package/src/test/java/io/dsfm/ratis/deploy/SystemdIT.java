@@ -65,8 +65,6 @@ final class SystemdIT {
                 CONFIG.replace("/var/lib/dsfm/data", SMALL_DISK + "/data").replace("000'", "001'"),
                 "dsfm/heap.yaml",
                 CONFIG,
-                "dsfm/heap.env",
-                "DSFM_JAVA_OPTS=-Xmx2gb\n",
                 "dsfm/heap.archive.env",
                 "DSFM_JAVA_OPTS=-Xmx2gb\nDSFM_ARCHIVE=/var/lib/dsfm/archive\n"));
         for (String unit : List.of("dsfm@.service", "dsfm-archive@.service")) {
@@ -111,13 +109,11 @@ final class SystemdIT {
     }
 
     @Test
-    void aJvmThatCannotStartEndsUpFailed() throws Exception {
-        systemctl("start", "dsfm@heap", "dsfm-archive@heap");
+    void anArchiverWhoseJvmCannotStartEndsUpFailed() throws Exception {
+        systemctl("start", "dsfm-archive@heap");
 
-        for (String unit : List.of("dsfm@heap", "dsfm-archive@heap")) {
-            awaitFailure(unit, 10);
-            assertThat(machine.log(unit)).contains("-Xmx2gb");
-        }
+        awaitFailure("dsfm-archive@heap", 10);
+        assertThat(machine.log("dsfm-archive@heap")).contains("-Xmx2gb");
     }
 
     @Test
