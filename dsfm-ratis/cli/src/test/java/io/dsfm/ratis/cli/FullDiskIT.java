@@ -24,6 +24,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What docs/operating/recovery.md says of a full disk, with a small file system of its own for one node. */
 @Timeout(300)
@@ -106,20 +108,28 @@ final class FullDiskIT {
         }
     }
 
-    @Test
-    void aNearlyFullNodeCompactsItsLogEarlyAndKeepsServing() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {640, 128}) // with and without room for a copy of the open segment, which has 256 KiB
+    void aNearlyFullNodeCompactsItsLogEarlyAndKeepsServing(int freeKibibytes) throws Exception {
         Path disk = Files.createDirectories(folder.resolve("disk"));
         assumeTrue(
-                run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk.toString()) == 0,
+                run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString()) == 0,
                 "no file system can be mounted here");
         try (TestGroup group = new TestGroup(disk, "plain")
                         .with(new NodeConfig.Snapshots(1_000_000, 1 << 30, 1, 1 << 20))
                         .start();
                 GroupClient client = group.client()) {
             byte[] input = ("long " + "0".repeat(4_000)).getBytes(UTF_8); // its result is small
-            for (int sequence = 1; sequence <= INPUTS; sequence++) { // more than the disk holds
-                assertThat(client.submit(input).join().sequence()).isEqualTo(sequence);
+            int inputs = 1_040; // four segments, and the start of a fifth
+            for (int i = 0; i < inputs; i++) {
+                client.submit(input).join();
             }
+
+            File volume = disk.toFile();
+            Files.write(disk.resolve("filler"), new byte[(int) volume.getUsableSpace() - (freeKibibytes << 10)]);
+
+            eventually("the log is compacted", () -> volume.getUsableSpace() > 3 << 20);
+            assertThat(client.submit(input).join().sequence()).isEqualTo(inputs + 1);
         } finally {
             run("umount", "--lazy", disk.toString());
         }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Tells whether a node has the free space to restart, and makes room for a start. After a crash, a start must copy the open log segment.
  *
- * <p>Threading: one thread at a time, which may wait for the disk. Any thread may read {@link #spareBytes}.
+ * <p>Threading: one thread at a time, which may wait for the disk. Any thread may read {@link #freeBytes}.
  */
 final class DiskSpace {
 
@@ -47,9 +47,8 @@ final class DiskSpace {
     /** The free space that ends the current shortage, or 0. It does not fall when a new term closes the segment, since that frees nothing. */
     private long neededBytes;
 
-    private long lastFreeBytes;
+    private volatile long lastFreeBytes;
     private long lastFallBytes;
-    private volatile long spareBytes;
 
     DiskSpace(NodeConfig config, Path directory) {
         this.config = config;
@@ -64,7 +63,6 @@ final class DiskSpace {
         long wantedBytes = Math.max(neededBytes, openBytes + marginBytes);
         boolean isShort = hasLessThan(wantedBytes);
         neededBytes = isShort ? wantedBytes : 0;
-        spareBytes = isShort ? freeBytes - openBytes : 0;
         return isShort;
     }
 
@@ -76,9 +74,9 @@ final class DiskSpace {
         return Math.max(MARGIN_BYTES_MIN, Math.min(FALLING_CHECKS * Math.max(0, lastingBytes), FALLING_BYTES_MAX));
     }
 
-    /** What a snapshot may take during a shortage, as of the last {@link #isShort}. */
-    long spareBytes() {
-        return spareBytes;
+    /** The free space, as of the last {@link #isShort}. */
+    long freeBytes() {
+        return lastFreeBytes;
     }
 
     /** Whether space may get short within one segment. */

@@ -284,7 +284,7 @@ final class NodeParts {
             announceStop();
             calls.run();
             if (storage.disk().lacksSpace()) {
-                snapshotParts.snapshots().compactEarly(storage.space().spareBytes());
+                snapshotParts.snapshots().compactEarly(storage.space().freeBytes());
             }
         }
         access.methods().run();

@@ -189,9 +189,12 @@ public final class Snapshots {
         }
     }
 
-    /** Takes the next snapshot now if it fits, because a log that has stopped growing for lack of space would never be compacted. */
-    public void compactEarly(long spareBytes) {
-        if (schedule.mayBeEarly() && store.latestBytes() < spareBytes) {
+    /**
+     * Takes the next snapshot now if it fits, because a log that has stopped growing for lack of space would never be compacted. It may
+     * use the room for a restart, since a start first deletes an unfinished snapshot, or compacts behind a finished one.
+     */
+    public void compactEarly(long freeBytes) {
+        if (schedule.mayBeEarly() && store.latestBytes() < freeBytes) {
             onDue(execution.feed().committed().index());
         }
     }

@@ -27,8 +27,11 @@ final class DiskProbe {
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
     private static final String FILE = "disk-probe";
     private static final int BLOCK_BYTES = 4_096;
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long BUSY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Also while the log is idle, because a load can begin at any moment. */
+    private static final long SPACE_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long STOP_MILLIS = 1_000;
 
     /** A probe stays pending until an attempt succeeds. */
@@ -82,15 +85,17 @@ final class DiskProbe {
 
     private void run() {
         long seenWrites = -1;
+        long dueNanos = System.nanoTime();
         while (!isStopped) {
             lacksSpace = isSpaceShort.getAsBoolean();
             long writes = logWrites.ended();
-            boolean isDue = writes == seenWrites || failure != null; // otherwise it would only delay the log's fsyncs
-            if (isDue) {
+            boolean isNeeded = writes == seenWrites || failure != null; // otherwise it would only delay the log's fsyncs
+            if (isNeeded && System.nanoTime() - dueNanos >= 0) {
                 tryProbe();
+                dueNanos = System.nanoTime() + PROBE_NANOS;
             }
             seenWrites = writes;
-            wake.await(isDue ? PAUSE_NANOS : BUSY_PAUSE_NANOS);
+            wake.await(SPACE_CHECK_NANOS);
         }
         close();
     }
