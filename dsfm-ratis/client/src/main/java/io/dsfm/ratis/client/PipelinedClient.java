@@ -49,8 +49,8 @@ final class PipelinedClient implements GroupClient {
     /** Completes when the client has stopped, with the termination future of its event loop. */
     private final CompletableFuture<Future<?>> ended = new CompletableFuture<>();
 
-    /** How many calls from callbacks have found the window full. Only the event loop writes it. */
-    private final AtomicLong overdrafts = new AtomicLong();
+    /** How many calls callbacks have made. Only the event loop writes it. */
+    private final AtomicLong chainedCalls = new AtomicLong();
 
     private PipelinedClient(ClientOptions options, Transport transport) {
         this.options = options;
@@ -132,8 +132,7 @@ final class PipelinedClient implements GroupClient {
 
     private Request submit(Request request) {
         request.guardWith(callbacks);
-        boolean hasPermit = queue.tryReserve() || awaitPermit(request, false);
-        if (hasPermit) {
+        if (reserve(request, false)) {
             enqueue(request);
         }
         return request;
@@ -141,7 +140,7 @@ final class PipelinedClient implements GroupClient {
 
     /** Takes room in the window, but does not wait long for a silent group. Returns false after failing the request. */
     boolean reserveUnlessSilent(Request request) {
-        return queue.tryReserve() || awaitPermit(request, true);
+        return reserve(request, true);
     }
 
     /** Takes room in the window even if there is none, for a thread that must not wait. */
@@ -149,14 +148,18 @@ final class PipelinedClient implements GroupClient {
         queue.reduce(1);
     }
 
-    /** Waits for room in the window. Returns false after failing the request. */
-    private boolean awaitPermit(Request request, boolean endsOnSilence) {
+    private boolean reserve(Request request, boolean endsOnSilence) {
         if (eventLoop.inEventLoop()) {
             overdraw(); // only this thread can make room
-            overdrafts.incrementAndGet();
+            chainedCalls.incrementAndGet();
             return true;
         }
-        long overdraftsMax = overdrafts.get() + options.window();
+        return queue.tryReserve() || awaitPermit(request, endsOnSilence);
+    }
+
+    /** Waits for room in the window. Returns false after failing the request. */
+    private boolean awaitPermit(Request request, boolean endsOnSilence) {
+        long chainedCallsMax = chainedCalls.get() + options.window();
         try {
             long leftNanos;
             do {
@@ -167,7 +170,7 @@ final class PipelinedClient implements GroupClient {
                 if (queue.tryReserve(Math.min(leftNanos, RECHECK_NANOS))) {
                     return true;
                 }
-                if (overdrafts.get() >= overdraftsMax) { // more chains than the window holds never free a permit
+                if (chainedCalls.get() >= chainedCallsMax) { // chains that fill the window never leave a permit
                     overdraw();
                     return true;
                 }
@@ -215,7 +218,7 @@ final class PipelinedClient implements GroupClient {
         if (!queue.tryReserve()) {
             return null;
         }
-        request.eventLoop = eventLoop;
+        request.guardWith(callbacks);
         enqueue(request);
         return request;
     }

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 @Timeout(60)
@@ -141,11 +143,12 @@ class GroupClientTest {
         assertThat(chained.join().requestNumber()).isEqualTo(1_001);
     }
 
-    @Test
-    void chainsThatExceedTheWindowLetOtherThreadsIn() {
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 1_100})
+    void chainsThatFillTheWindowLetOtherThreadsIn(int chains) {
         AtomicBoolean isDone = new AtomicBoolean();
         inCallback(() -> {
-                    for (int i = 0; i < 1_100; i++) {
+                    for (int i = 0; i < chains; i++) {
                         submitUntil(isDone);
                     }
                     return completedFuture(true);
@@ -199,6 +202,26 @@ class GroupClientTest {
         CompletableFuture<Void> blocked = inCallback(
                 () -> completedFuture(CompletableFuture.allOf(client.submit(new byte[1], Duration.ofMillis(10)))
                         .join()));
+
+        assertThat(blocked).failsWithin(DEADLINE).withThrowableThat().withMessageContaining("a callback blocked");
+        assertThat(client.submit(new byte[1]).join().sequence()).isEqualTo(1);
+    }
+
+    @Test
+    void keepsTheDeadlinesOfOtherThreadsWhileACallbackBlocks() {
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<CompletableFuture<?>> calls = new CompletableFuture<>();
+        CompletableFuture<Object> blocked = inCallback(() -> {
+            entered.complete(null);
+            return completedFuture(calls.join().join());
+        });
+        entered.join();
+
+        Duration brief = Duration.ofMillis(10);
+        calls.complete(CompletableFuture.allOf(
+                client.submit(new byte[1], brief),
+                client.trySubmit(new byte[1], SubmitOptions.DEFAULT.withDeadline(brief)),
+                client.query(new byte[1], brief)));
 
         assertThat(blocked).failsWithin(DEADLINE).withThrowableThat().withMessageContaining("a callback blocked");
         assertThat(client.submit(new byte[1]).join().sequence()).isEqualTo(1);
