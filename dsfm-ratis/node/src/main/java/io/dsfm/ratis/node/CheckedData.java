@@ -18,6 +18,7 @@ import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.SkipFile;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,14 +67,18 @@ record CheckedData(
             EarlierVotes.setAsideIfDamaged(raft);
         }
 
-        LogRecovery.Outcome log = RaftStarter.prepare(config, directory, synced);
+        long skimmedThrough = RaftStarter.skimmableThrough(raft);
+        LogRecovery.Outcome log = RaftStarter.prepare(config, directory, synced, skimmedThrough);
         LogDamage logDamage = log.damage();
+        if (logDamage == null) {
+            SmallFile.UNREADABLE_LOG.delete(raft.path());
+        }
         new ConfigurationFile(raft, members.index(), members.voters(), members.observers()).repair(logDamage != null);
 
         long cutIndex = logDamage == null ? LogDamage.NO_CUT : logDamage.cutIndex();
         boolean isWhole = stored.status() == JoinStatus.FULL && logDamage == null;
         long committedIndex = isWhole ? StoredCommit.find(raft, StoredState.resultsDirectory(directory)) : -1;
-        LogFiles logFiles = new LogFiles(synced, raft.damagedFiles(), cutIndex, committedIndex);
+        LogFiles logFiles = new LogFiles(synced, raft.damagedFiles(), cutIndex, committedIndex, skimmedThrough);
         if (joinDamage == null && logDamage == null) {
             return new CheckedData(stored, log, logFiles, null);
         }

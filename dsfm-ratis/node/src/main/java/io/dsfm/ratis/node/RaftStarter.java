@@ -10,6 +10,7 @@ import io.dsfm.ratis.node.instance.StorageFaults;
 import io.dsfm.ratis.node.release.MachineCreationException;
 import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.RaftListener;
+import io.dsfm.ratis.raft.segment.SegmentOutline;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.raft.storage.DamagedLogException;
 import io.dsfm.ratis.raft.storage.LogRecovery;
@@ -18,10 +19,12 @@ import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.results.NewestResult;
 import io.dsfm.ratis.stored.results.StoredResults;
+import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DiskFault;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -55,7 +58,7 @@ final class RaftStarter {
     }
 
     /** Checks the log, and repairs what needs no other node. */
-    static LogRecovery.Outcome prepare(NodeConfig config, Path directory, SyncedEntryFile synced)
+    static LogRecovery.Outcome prepare(NodeConfig config, Path directory, SyncedEntryFile synced, long skimmedThrough)
             throws NodeStartException {
         RaftDirectory group = RaftDirectory.of(directory, config.group());
         LogRecovery.Snapshots snapshots = snapshot -> SnapshotFile.isIntact(snapshot.file());
@@ -68,12 +71,27 @@ final class RaftStarter {
                     NewestResult.in(StoredState.resultsDirectory(directory)).orElse(new NewestResult(0, -1));
             Watermark released = new Watermark(0, newest.index(), newest.sequence());
             boolean isAlone = config.members().size() == 1;
-            return new LogRecovery(group, synced, snapshots, released, isAlone, hasCleanShutdown).run();
+            return new LogRecovery(group, synced, snapshots, released, isAlone, hasCleanShutdown, skimmedThrough).run();
         } catch (DamagedLogException e) {
             throw damaged(config, group, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw new NodeStartException(
                     Kind.FAILED, DiskFault.explain("cannot read the stored log: directory=" + group.path(), e), e);
+        }
+    }
+
+    /**
+     * The index through which the start need not verify the log, or -1. Only a checkpoint makes the rest of a start so quick that
+     * this matters.
+     */
+    static long skimmableThrough(RaftDirectory group) {
+        if (SmallFile.UNREADABLE_LOG.exists(group.path())) {
+            return -1;
+        }
+        try {
+            return SegmentOutline.skimmableThrough(group.segments(), LocalSnapshotDirectory.checkpointIndex(group));
+        } catch (IOException e) {
+            return -1; // there is no log yet, or prepare() reports it
         }
     }
 

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Level;
 import io.dsfm.ratis.LoggedLines;
@@ -10,7 +11,11 @@ import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.raft.segment.SegmentOutline;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.support.disk.SmallFile;
 import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.ProcessLock;
@@ -30,6 +35,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -46,12 +53,14 @@ final class OnDiskMachineTest {
 
     private static final String ON_DISK = "on-disk";
     private static final String OPTED_IN = "opted-in";
+    private static final int LARGE_BYTES = 60_000;
 
     @TempDir
     private Path directory;
 
     private TestGroup group;
     private int sequence;
+    private volatile int paddingBytes;
 
     /** The calls of the variant on n1. */
     private final AtomicInteger executed = new AtomicInteger();
@@ -113,6 +122,46 @@ final class OnDiskMachineTest {
         assertThat(List.of(reopened.get(), restored.get())).containsExactly(0, 1);
     }
 
+    @Test
+    void aStartSkimsTheLogBeforeACheckpointUntilItMeetsDamage() throws Exception {
+        paddingBytes = 1 << 20; // a smaller state gets no incremental snapshots
+        create(ON_DISK, ON_DISK, ON_DISK).with(new NodeConfig.Snapshots(1_000_000, 1L << 40, 2, 8 << 20)).start();
+        submit(1);
+        long portableIndex = snapshots().take().join().stored().index();
+        submitLarge(1_600);
+        assertThat(snapshots().take(true).join().isLocal()).isTrue();
+        group.stop("n1");
+        RaftDirectory raft = RaftDirectory.of(directory.resolve("n1"), "test");
+        Path damaged = SegmentName.in(raft.segments()).stream()
+                .filter(segment -> segment.firstIndex() > portableIndex && SegmentOutline.tryRead(segment) != null)
+                .findFirst()
+                .orElseThrow()
+                .path();
+        byte[] bytes = Files.readAllBytes(damaged);
+        bytes[LARGE_BYTES / 2] ^= 1; // within an input
+        Files.write(damaged, bytes);
+
+        boolean hasStarted = catchThrowable(() -> group.start("n1", group.config("n1"))) == null; // it may fail first
+        eventually("the damage is found", () -> SmallFile.UNREADABLE_LOG.exists(raft.path()));
+        if (hasStarted) {
+            group.stop("n1");
+        }
+
+        startAgain();
+        assertThat(raft.damagedFiles().count()).isPositive();
+    }
+
+    private void submitLarge(int count) {
+        try (GroupClient client = group.client()) {
+            Stream.generate(() -> client.submit(new byte[LARGE_BYTES]))
+                    .limit(count)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        sequence += count;
+        group.digestsAt(sequence);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {ON_DISK, OPTED_IN})
     void aRollbackReplaysOnlyWhatFollowsTheLocalSnapshot(String variant) throws Exception {
@@ -161,9 +210,13 @@ final class OnDiskMachineTest {
     }
 
     private void start(String... variantsOfNodes) throws Exception {
+        create(variantsOfNodes).start();
+    }
+
+    private TestGroup create(String... variantsOfNodes) throws Exception {
         var catalog = List.of(LedgerMachine.provider("plain"), new OnDisk(), optedIn());
         group = new TestGroup(directory, variantsOfNodes).with(new StateMachineCatalog(catalog));
-        group.start();
+        return group;
     }
 
     private void startAgain() throws Exception {
@@ -256,6 +309,13 @@ final class OnDiskMachineTest {
         public void restoreSnapshot(InputStream in) throws IOException {
             restored.incrementAndGet();
             super.restoreSnapshot(in);
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+
+        @Override
+        public void writeSnapshot(OutputStream out) throws IOException {
+            super.writeSnapshot(out);
+            out.write(new byte[paddingBytes]);
         }
 
         final void load(Path file) throws IOException {

@@ -65,7 +65,8 @@ final class OneBadReadTest {
         withEachBadRead(data -> {
             LogRecovery.Snapshots snapshots = snapshot -> SnapshotFile.isIntact(snapshot.file());
             Watermark noResult = new Watermark(0, -1, 0);
-            var recovery = new LogRecovery(raft(data), new SyncedEntryFile(data), snapshots, noResult, false, false);
+            var recovery =
+                    new LogRecovery(raft(data), new SyncedEntryFile(data), snapshots, noResult, false, false, -1);
             assertThat(recovery.run().damage()).isNull();
 
             // The log is opened this way, and then trimmed after the last entry that was read.

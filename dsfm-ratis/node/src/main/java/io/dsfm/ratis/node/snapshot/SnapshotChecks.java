@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.fault.recovery.Backoff;
@@ -38,6 +39,9 @@ public final class SnapshotChecks implements Restorability {
     /** After a check, the next waits this many times as long as it took. Snapshots in between stay untried. */
     private static final int REST_FACTOR = 10;
 
+    /** About how long a check takes for each byte of a state on disk. */
+    private static final long NANOS_PER_BYTE = 10;
+
     /** After so many refused snapshots in a row, the reader is more likely at fault than their writers. */
     private static final int REPLACEMENTS_MAX = 3;
 
@@ -70,6 +74,8 @@ public final class SnapshotChecks implements Restorability {
     private boolean wasInconclusive;
     private int refusals;
 
+    private boolean hasStarted;
+
     public SnapshotChecks(NodeConfig config, Execution execution, Snapshots snapshots, SnapshotProblems problems) {
         this.execution = execution;
         this.snapshots = snapshots;
@@ -89,6 +95,10 @@ public final class SnapshotChecks implements Restorability {
         if (running != null && running.isAlive()) {
             return true;
         }
+        if (!hasStarted && !snapshots.isRestoring()) {
+            hasStarted = true;
+            restAfterStart();
+        }
         SnapshotHandle latest = store.latest();
         if (latest == null
                 || isStopped
@@ -107,6 +117,13 @@ public final class SnapshotChecks implements Restorability {
         thread = started;
         started.start();
         return true;
+    }
+
+    /** Checking a state on disk writes all of it, which must not be the price of each restart. So a start counts as the end of a check. */
+    private void restAfterStart() {
+        if (execution.instances().stream().map(Instance::provider).anyMatch(Variants::isOnDisk)) {
+            dueNanos = System.nanoTime() + REST_FACTOR * NANOS_PER_BYTE * store.latestBytes();
+        }
     }
 
     private boolean isDue(SnapshotHandle latest, boolean isUrgent) {

@@ -165,7 +165,7 @@ public final class SnapshotLoader {
         if (isDeferred) {
             LOG.info(
                     "restoring the state; this node already stores entries and votes: snapshot={}",
-                    assumed == null ? "local" : assumed.file());
+                    assumed == null || local.exists() ? "local" : assumed.file());
             startNanos = System.nanoTime();
         }
         return isDeferred;

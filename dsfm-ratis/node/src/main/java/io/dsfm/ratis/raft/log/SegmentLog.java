@@ -4,17 +4,20 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.raft.segment.SegmentOutline;
 import io.dsfm.ratis.raft.storage.RetainedFiles;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.DiskCalls;
 import io.dsfm.ratis.support.disk.Reread;
+import io.dsfm.ratis.support.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -67,6 +70,7 @@ public final class SegmentLog implements RaftLog {
     private final Object voteLock = new Object();
     private final long cutIndex;
     private final long committedAtStart;
+    private final long skimmedThrough;
     private final long segmentBytesMax;
     private final int entryBytesMax;
     private final Segments segments = new Segments();
@@ -98,6 +102,7 @@ public final class SegmentLog implements RaftLog {
         this.damagedFiles = others.damaged();
         this.cutIndex = others.cutIndex();
         this.committedAtStart = others.committedIndex();
+        this.skimmedThrough = others.skimmedThrough();
         this.segmentBytesMax =
                 RaftServerConfigKeys.Log.segmentSizeMax(properties).getSize();
         this.entryBytesMax =
@@ -151,7 +156,14 @@ public final class SegmentLog implements RaftLog {
 
     private void load(SegmentName name, Consumer<LogEntryProto> configurations) throws IOException {
         Segment segment = new Segment(name);
-        index(name, segment, configurations);
+        SegmentOutline outline = name.endIndex() <= skimmedThrough ? SegmentOutline.tryRead(name) : null;
+        if (outline == null) {
+            index(name, segment, configurations);
+        } else {
+            for (int recordBytes : outline.recordBytes()) {
+                segment.add(outline.term(), LogEntryBodyCase.STATEMACHINELOGENTRY, recordBytes, null);
+            }
+        }
         if (segment.isEmpty()) {
             segment.file.delete();
             return;
@@ -417,11 +429,23 @@ public final class SegmentLog implements RaftLog {
             } catch (IOException e) {
                 if (removals == removalsBefore) {
                     place.file().onUnreadable(e);
+                    markIfSkimmed(index, e);
                     throw new RaftLogIOException(
                             "cannot read a log entry: index=" + index + ", file="
                                     + place.file().path(),
                             e);
                 }
+            }
+        }
+    }
+
+    /** The node exits if the reader is Ratis's apply thread. The next start must then find the damage, so that it can repair the log. */
+    private void markIfSkimmed(long index, IOException failure) {
+        if (index <= skimmedThrough) {
+            try {
+                SmallFile.UNREADABLE_LOG.write(Objects.requireNonNull(directory.getParent()), "");
+            } catch (IOException e) {
+                failure.addSuppressed(e);
             }
         }
     }

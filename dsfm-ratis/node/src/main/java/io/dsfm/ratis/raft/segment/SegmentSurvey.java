@@ -51,26 +51,35 @@ public record SegmentSurvey(List<Flaw> flaws, @Nullable TornWrite tornWrite, lon
      * @throws IOException if the directory cannot be read
      */
     public static SegmentSurvey of(Path directory, long coveredThrough) throws IOException {
+        return of(directory, coveredThrough, -1);
+    }
+
+    /** Like {@link #of(Path, long)}, but accepts a {@link SegmentOutline} of the segments that end at or before {@code skimmedThrough}. */
+    public static SegmentSurvey of(Path directory, long coveredThrough, long skimmedThrough) throws IOException {
         SortedMap<Long, SegmentName> segments = new TreeMap<>();
         SegmentName.in(directory).forEach(name -> segments.put(name.firstIndex(), name));
-        return new Surveyor(coveredThrough).read(segments.values());
+        return new Surveyor(coveredThrough, skimmedThrough).read(segments.values());
     }
 
     /** Reads one segment, or returns empty if the file is not named like one. */
     public static Optional<SegmentSurvey> ofOne(Path file) throws IOException {
         Optional<SegmentName> name = SegmentName.of(file);
-        return name.isEmpty() ? Optional.empty() : Optional.of(new Surveyor(Long.MAX_VALUE).read(List.of(name.get())));
+        return name.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Surveyor(Long.MAX_VALUE, -1).read(List.of(name.get())));
     }
 
     /** Opens one segment at a time, since there may be more than the file descriptor limit. */
     private static final class Surveyor {
         private final long coveredThrough;
+        private final long skimmedThrough;
         private final List<Flaw> flaws = new ArrayList<>();
         private @Nullable TornWrite tornWrite;
         private long lastIndex = -1;
         private long lastTerm;
 
-        Surveyor(long coveredThrough) {
+        Surveyor(long coveredThrough, long skimmedThrough) {
+            this.skimmedThrough = skimmedThrough;
             this.coveredThrough = coveredThrough;
         }
 
@@ -81,8 +90,14 @@ public record SegmentSurvey(List<Flaw> flaws, @Nullable TornWrite tornWrite, lon
                     String text = "entries " + next + " to " + (name.firstIndex() - 1) + " are missing before ";
                     flaws.add(new Flaw(name, Long.MAX_VALUE, text + name.path()));
                 }
-                try (SegmentFile segment = new SegmentFile(name)) {
-                    read(segment);
+                SegmentOutline outline = name.endIndex() <= skimmedThrough ? SegmentOutline.tryRead(name) : null;
+                if (outline == null) {
+                    try (SegmentFile segment = new SegmentFile(name)) {
+                        read(segment);
+                    }
+                } else {
+                    lastIndex = name.endIndex();
+                    lastTerm = outline.term();
                 }
                 next = name.isOpen() ? lastIndex + 1 : name.endIndex() + 1;
             }

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.raft.segment.RecordReader;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.raft.segment.SegmentOutline;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import io.dsfm.ratis.raft.segment.SegmentSurvey.Flaw;
 import io.dsfm.ratis.raft.segment.SegmentSurvey.TornWrite;
@@ -39,6 +40,7 @@ import org.slf4j.LoggerFactory;
  * @param newest the newest stored result, whose term is unknown; its index is -1 if there is none
  * @param isAlone whether this is the group's only node
  * @param hasCleanShutdown whether a graceful shutdown, a restore or a forced recovery vouches for the log
+ * @param skimmedThrough the segments that end at or before this index need only a {@link SegmentOutline}; -1 for none
  */
 public record LogRecovery(
         RaftDirectory group,
@@ -46,7 +48,8 @@ public record LogRecovery(
         Snapshots snapshots,
         Watermark newest,
         boolean isAlone,
-        boolean hasCleanShutdown) {
+        boolean hasCleanShutdown,
+        long skimmedThrough) {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
     /** Left by a crash during the node's first start; Ratis deletes it. */
     private static final String UNFINISHED_VOTE = "raft-meta.tmp";
@@ -88,7 +91,7 @@ public record LogRecovery(
             rewriteOpenSegment();
         }
 
-        SegmentSurvey log = SegmentSurvey.of(current, covered.index());
+        SegmentSurvey log = SegmentSurvey.of(current, covered.index(), skimmedThrough);
         // The newest snapshot is verified only if the log cannot do without it.
         if (findDamage(log, covered, record) != null
                 || hasCoveredHole(log, covered)

@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.base.key.KeyFiles;
 import io.dsfm.ratis.core.base.key.KeyStorage;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.Versions;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.KeyFile;
@@ -52,6 +53,7 @@ public final class LocalSnapshotDirectory implements KeyFiles {
 
     private static final Pattern NAME = Pattern.compile("(\\d{1,18})_(\\d{1,18})_\\d+");
     private static final String STATE = "state";
+    private static final String CHECKPOINT = "checkpoint";
     private static final String UNPUBLISHED_STATE = STATE + DurableFile.TEMP_SUFFIX;
     private static final String KEYS = "keys";
     private static final String BUILD = "build";
@@ -105,6 +107,20 @@ public final class LocalSnapshotDirectory implements KeyFiles {
         }
         EntryId entry = new EntryId(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
         return new LocalSnapshotDirectory(path, entry, identity, null, new WriteControl(false), true);
+    }
+
+    /** Returns the last index of a group's newest local snapshot with a checkpoint, according to its name, or -1. */
+    public static long checkpointIndex(RaftDirectory group) throws IOException {
+        long newest = -1;
+        if (Files.isDirectory(group.localSnapshots())) {
+            for (Path path : FileTree.list(group.localSnapshots(), "*")) {
+                Matcher name = NAME.matcher(String.valueOf(path.getFileName()));
+                if (name.matches() && Files.exists(path.resolve(STATE)) && Files.exists(path.resolve(CHECKPOINT))) {
+                    newest = Math.max(newest, Long.parseLong(name.group(2)));
+                }
+            }
+        }
+        return newest;
     }
 
     /** Returns the files of one instance. */

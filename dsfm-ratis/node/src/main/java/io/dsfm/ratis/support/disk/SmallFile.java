@@ -53,6 +53,7 @@ public enum SmallFile {
     COMPACTED_TERMS("compacted-terms", Checksum.LAST_LINE, OnDamage.IGNORE),
     RESTORED_TERM("restored-term", Checksum.LAST_LINE, OnDamage.IGNORE),
     RESTORES("restores", Checksum.LAST_LINE, OnDamage.IGNORE),
+    UNREADABLE_LOG("unreadable-log", Checksum.NONE, OnDamage.STILL_MARKS),
 
     // With the stored results
     CHOICES("last-choice", Checksum.IN_CONTENT, OnDamage.IGNORE),

@@ -50,6 +50,8 @@ public final class OnDiskBench extends ScenarioCommand {
                         new Experiment(LARGE, "restart", () -> large.restart(false)),
                         new Experiment(SMALL, "restart after kill -9", () -> small.restart(true)),
                         new Experiment(LARGE, "restart after kill -9", () -> large.restart(true)),
+                        new Experiment(SMALL, "restart of all nodes", small::restartAll),
+                        new Experiment(LARGE, "restart of all nodes", large::restartAll),
                         new Experiment(SMALL, "rollback", small::rollBack),
                         new Experiment(LARGE, "rollback", large::rollBack));
                 Rounds.of(rounds).reversing().record(experiments, recorder);

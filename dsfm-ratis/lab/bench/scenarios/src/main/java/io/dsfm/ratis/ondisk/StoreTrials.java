@@ -59,27 +59,22 @@ final class StoreTrials {
         this.rows = megabytes * 1_000_000L / VALUE_BYTES;
     }
 
-    /** Starts the nodes, loads the rows unless an earlier run has, and waits until their compactions and snapshot checks have ended. */
+    /** Starts the nodes, loads the rows unless an earlier run has, and waits until their background work has ended. */
     void prepare() throws IOException, InterruptedException {
         group.start(NODES);
         boolean isLoaded = overwrite(NODES, 1) > rows;
         if (!isLoaded) {
             awaitAll(put(NODES, rows, new AtomicLong()::getAndIncrement));
             snapshotAll();
-            for (int node : NODES) { // otherwise a node would rest before it checks its last snapshot
-                group.stop(node);
-                group.start(List.of(node));
-            }
         }
         for (int node : NODES) {
             AtomicLong written = new AtomicLong();
             boolean isIdle = Polling.until(StoreGroup.TIMEOUT, IDLE_POLL_MILLIS, () -> {
                 long before = written.getAndSet(group.writtenBytes(node));
-                return written.get() - before < IDLE_BYTES_MAX
-                        && group.ask(node, NodeClient::status).getSnapshotKnownToRestore();
+                return written.get() - before < IDLE_BYTES_MAX;
             });
             if (!isIdle) {
-                throw new IOException("a node has not checked its snapshot, or keeps writing: log=" + group.log(node));
+                throw new IOException("a node keeps writing: log=" + group.log(node));
             }
         }
     }
@@ -99,6 +94,19 @@ final class StoreTrials {
         group.start(List.of(node));
         awaitExecuted(node, sequence);
         return figures(node, startNanos, 0);
+    }
+
+    /** Times all three nodes from their launch until the group has answered an input. */
+    Figures restartAll() throws IOException, InterruptedException {
+        change();
+        for (int node : NODES) {
+            group.stop(node);
+        }
+
+        long startNanos = System.nanoTime();
+        group.start(NODES);
+        overwrite(NODES, 1);
+        return figures(NODES.get(0), startNanos, 0);
     }
 
     /** Lets the leader execute an input that no follower stores, replaces the leader, and times how it catches up. */
