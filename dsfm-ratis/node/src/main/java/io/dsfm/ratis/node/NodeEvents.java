@@ -154,9 +154,25 @@ final class NodeEvents implements RaftListener, Execution.Listener {
         spans.onApplied(index, InputBatchCodec.versionMarker(inputs));
         group.calls().skips().onCommitted(inputs);
         execution.release().checkpoints().onCommitted(id, inputs);
+        advanceTo(id, inputs.length);
+    }
+
+    @Override
+    public boolean hasRestored(long index) {
+        return index <= snapshotParts.loader().restoredLocalIndex();
+    }
+
+    /** The entry's checkpoint is not needed, because those within a restored state are never compared. */
+    @Override
+    public void onCommittedUnread(long term, long index, int sizeBytes) throws IOException {
+        spans.onApplied(index, null);
+        advanceTo(new EntryId(term, index), sizeBytes);
+    }
+
+    private void advanceTo(EntryId id, int sizeBytes) throws IOException {
         execution.onCommitted(id);
-        execution.flushes().onCommitted(term);
-        snapshotParts.snapshots().onCommitted(inputs.length);
+        execution.flushes().onCommitted(id.term());
+        snapshotParts.snapshots().onCommitted(sizeBytes);
     }
 
     @Override

@@ -47,6 +47,12 @@ public interface RaftListener {
     /** The entry is committed, with the process's {@link Durability}. On the apply thread. */
     void onCommitted(long term, long index, byte[] inputs) throws IOException;
 
+    /** Whether the local snapshot from which the node has started contains this entry. */
+    boolean hasRestored(long index);
+
+    /** Replaces {@link #onCommitted} for an entry that it {@link #hasRestored}, and that has no version marker or decision. */
+    void onCommittedUnread(long term, long index, int sizeBytes) throws IOException;
+
     /** An entry without inputs is committed, such as the first of each term. On the apply thread. */
     void onCommittedEmpty(long term);
 

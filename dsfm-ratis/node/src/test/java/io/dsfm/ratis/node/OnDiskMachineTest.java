@@ -2,23 +2,25 @@ package io.dsfm.ratis.node;
 
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Level;
 import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots;
-import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.segment.SegmentOutline;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
-import io.dsfm.ratis.support.disk.SmallFile;
 import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.ProcessLock;
+import io.dsfm.ratis.support.disk.SmallFile;
 import io.dsfm.statemachine.Checkpointable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.OnDiskProvider;
@@ -36,8 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,29 +125,41 @@ final class OnDiskMachineTest {
     }
 
     @Test
-    void aStartSkimsTheLogBeforeACheckpointUntilItMeetsDamage() throws Exception {
+    void aStartSkimsTheLogBeforeACheckpointUnlessAReadHasFailed() throws Exception {
         paddingBytes = 1 << 20; // a smaller state gets no incremental snapshots
-        create(ON_DISK, ON_DISK, ON_DISK).with(new NodeConfig.Snapshots(1_000_000, 1L << 40, 2, 8 << 20)).start();
+        create(ON_DISK, ON_DISK, ON_DISK)
+                .with(new NodeConfig.Snapshots(1_000_000, 1L << 40, 2, 8 << 20))
+                .start();
         submit(1);
         long portableIndex = snapshots().take().join().stored().index();
         submitLarge(1_600);
         assertThat(snapshots().take(true).join().isLocal()).isTrue();
         group.stop("n1");
+        startAgain();
+        group.lead("n1");
+        submit(1);
+        assertThat(List.of(reopened.get(), restored.get())).containsExactly(1, 0);
+        group.stop("n1");
+
         RaftDirectory raft = RaftDirectory.of(directory.resolve("n1"), "test");
-        Path damaged = SegmentName.in(raft.segments()).stream()
+        SegmentName damaged = SegmentName.in(raft.segments()).stream()
                 .filter(segment -> segment.firstIndex() > portableIndex && SegmentOutline.tryRead(segment) != null)
                 .findFirst()
-                .orElseThrow()
-                .path();
-        byte[] bytes = Files.readAllBytes(damaged);
-        bytes[LARGE_BYTES / 2] ^= 1; // within an input
-        Files.write(damaged, bytes);
-
-        boolean hasStarted = catchThrowable(() -> group.start("n1", group.config("n1"))) == null; // it may fail first
-        eventually("the damage is found", () -> SmallFile.UNREADABLE_LOG.exists(raft.path()));
-        if (hasStarted) {
+                .orElseThrow();
+        byte[] bytes = Files.readAllBytes(damaged.path());
+        bytes[bytes.length - LARGE_BYTES / 2] ^= 1;
+        Files.write(damaged.path(), bytes);
+        // The node fails if Ratis reaches the entry before the state is restored.
+        if (catchThrowable(() -> group.start("n1", group.config("n1"))) == null) {
+            LogReader log = group.node("n1").parts().log().reader();
+            assertThatException().isThrownBy(() -> {
+                for (long index = damaged.firstIndex(); index <= damaged.endIndex(); index++) {
+                    log.read(index);
+                }
+            });
             group.stop("n1");
         }
+        assertThat(SmallFile.UNREADABLE_LOG.in(raft.path())).exists();
 
         startAgain();
         assertThat(raft.damagedFiles().count()).isPositive();

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.application.jar.Build;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.fault.recovery.Backoff;
 import io.dsfm.ratis.node.instance.Instance;

@@ -78,6 +78,7 @@ public final class SnapshotLoader {
     private volatile @Nullable Throwable startFailure;
 
     private volatile long startNanos;
+    private volatile long restoredLocalIndex = Snapshots.NONE;
     private final AtomicLong installations = new AtomicLong();
     private volatile boolean isSuperseded;
     private volatile boolean isInstalling;
@@ -174,8 +175,17 @@ public final class SnapshotLoader {
     synchronized JobResult restoreLocal() {
         return restoreAtStart(() -> {
             EntryId kept = local.tryRestore(deferred, () -> isSuperseded);
-            return kept == null ? new JobResult.Missing() : onStarted(kept.index(), "local");
+            if (kept == null) {
+                return new JobResult.Missing();
+            }
+            restoredLocalIndex = kept.index();
+            return onStarted(kept.index(), "local");
         });
+    }
+
+    /** The last entry of the local snapshot from which this node has started, or {@link Snapshots#NONE}. */
+    public long restoredLocalIndex() {
+        return restoredLocalIndex;
     }
 
     synchronized JobResult restoreIntact() {

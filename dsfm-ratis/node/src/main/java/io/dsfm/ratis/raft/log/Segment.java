@@ -21,6 +21,9 @@ final class Segment {
     final SegmentPath file;
     final long firstIndex;
 
+    /** Whether it was indexed from a {@code SegmentOutline}. */
+    boolean isSkimmed;
+
     private int count;
     private long[] terms = new long[INITIAL_CAPACITY];
     private LogEntryBodyCase[] kinds = new LogEntryBodyCase[INITIAL_CAPACITY];

@@ -160,6 +160,7 @@ public final class SegmentLog implements RaftLog {
         if (outline == null) {
             index(name, segment, configurations);
         } else {
+            segment.isSkimmed = true;
             for (int recordBytes : outline.recordBytes()) {
                 segment.add(outline.term(), LogEntryBodyCase.STATEMACHINELOGENTRY, recordBytes, null);
             }
@@ -437,6 +438,12 @@ public final class SegmentLog implements RaftLog {
                 }
             }
         }
+    }
+
+    /** Returns the size of an entry in a {@linkplain SegmentOutline skimmed} segment, and 0 for any other. */
+    public synchronized int skimmedBytes(long index) {
+        boolean isSkimmed = segments.contains(index) && segments.of(index).isSkimmed;
+        return isSkimmed ? segments.of(index).recordBytes(index) : 0;
     }
 
     /** The node exits if the reader is Ratis's apply thread. The next start must then find the damage, so that it can repair the log. */

@@ -2,6 +2,7 @@ package io.dsfm.ratis.raft.segment;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.support.disk.Reread;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,12 +13,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index of a closed segment of inputs, read from the first bytes of each record. A log can be larger than the state, so a node
+ * The index of a closed segment of ordinary inputs, read from the first bytes of each record. A log can be larger than the state, so a node
  * that starts from a checkpoint skims the segments before it in this way. Their checksums are verified later, by the scrubber and by each read.
  *
  * <p>No checksum covers what is read here. Instead, all records must have one term and consecutive indexes, and fill the file exactly.
@@ -32,8 +34,11 @@ public final class SegmentOutline {
     private static final int INPUTS_TAG =
             LogEntryProto.STATEMACHINELOGENTRY_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-    /** The length, the term, the index and their tags fit into this. */
-    private static final int PREFIX_BYTES = 32;
+    private static final int DATA_TAG =
+            StateMachineLogEntryProto.LOGDATA_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+    /** The lengths, the term, the index, their tags and the start of the inputs fit into this. */
+    private static final int PREFIX_BYTES = 48 + InputBatchCodec.MARKER_PREFIX_BYTES;
 
     /** One read covers several small records, and little of a large one. */
     private static final int READ_BYTES = 4 << 10;
@@ -93,7 +98,7 @@ public final class SegmentOutline {
             if (index == name.firstIndex()) {
                 term = ownTerm;
             }
-            if (ownTerm != term || !hasInputsOf(index, fields)) {
+            if (ownTerm != term || !hasInputsOf(index, fields) || !areOrdinary(fields)) {
                 return false;
             }
             recordBytes.add(bytes);
@@ -106,6 +111,16 @@ public final class SegmentOutline {
         return fields.readTag() == StoredEntry.INDEX_TAG
                 && fields.readUInt64() == index
                 && fields.readTag() == INPUTS_TAG;
+    }
+
+    /** A node must learn of each version marker and decision, even of one that its checkpoint covers. */
+    private static boolean areOrdinary(CodedInputStream inputs) throws IOException {
+        inputs.readUInt32(); // the length
+        if (inputs.readTag() != DATA_TAG) {
+            return false;
+        }
+        int length = Math.min(inputs.readUInt32(), InputBatchCodec.MARKER_PREFIX_BYTES);
+        return !InputBatchCodec.hasMarkerOrDecision(inputs.readRawBytes(length));
     }
 
     private CodedInputStream prefixAt(FileChannel file, long position) throws IOException {

@@ -1,12 +1,16 @@
 package io.dsfm.ratis.raft.server;
 
+import io.dsfm.ratis.raft.log.SegmentLog;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.function.LongPredicate;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,16 +18,25 @@ import org.jspecify.annotations.Nullable;
  * index, and the state machine {@link #take takes} the entry from here. Otherwise Ratis would build and cache a client's
  * reply for each entry on every node, which costs more than applying the entry.
  *
+ * <p>A skimmed entry is not even read once the restored state contains it. Otherwise a node could lead only after it had read all of its
+ * log since the last portable snapshot.
+ *
  * <p>Threading: only the apply thread reads entries.
  */
 final class AppliedLog {
     private final LogEntryProto.Builder standIn =
             LogEntryProto.newBuilder().setMetadataEntry(MetadataProto.getDefaultInstance());
+    private final LongPredicate isRestored;
     private @Nullable LogEntryProto hidden;
+    private int unreadBytes;
+
+    AppliedLog(LongPredicate isRestored) {
+        this.isRestored = isRestored;
+    }
 
     RaftLog viewOf(RaftLog log) {
         InvocationHandler handler = (view, method, arguments) ->
-                method.getName().equals("get") ? hide(log.get((Long) arguments[0])) : forward(log, method, arguments);
+                method.getName().equals("get") ? get(log, (Long) arguments[0]) : forward(log, method, arguments);
         return (RaftLog)
                 Proxy.newProxyInstance(RaftLog.class.getClassLoader(), new Class<?>[] {RaftLog.class}, handler);
     }
@@ -34,6 +47,23 @@ final class AppliedLog {
         LogEntryProto entry = hidden;
         hidden = null;
         return entry;
+    }
+
+    /** Returns the size of the entry that Ratis is applying if that was not read, and otherwise 0. */
+    int takeUnreadBytes() {
+        int bytes = unreadBytes;
+        unreadBytes = 0;
+        return bytes;
+    }
+
+    private @Nullable LogEntryProto get(RaftLog log, long index) throws RaftLogIOException {
+        int bytes = isRestored.test(index) && log instanceof SegmentLog own ? own.skimmedBytes(index) : 0;
+        TermIndex unread = bytes == 0 ? null : log.getTermIndex(index);
+        if (unread == null) {
+            return hide(log.get(index));
+        }
+        unreadBytes = bytes;
+        return standIn.setTerm(unread.getTerm()).setIndex(index).build();
     }
 
     private @Nullable LogEntryProto hide(@Nullable LogEntryProto entry) {

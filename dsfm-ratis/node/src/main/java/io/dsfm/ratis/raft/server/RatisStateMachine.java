@@ -39,7 +39,7 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
 
     private final RaftListener listener;
     private final LeaderAppends appends;
-    private final AppliedLog applied = new AppliedLog();
+    private final AppliedLog applied = new AppliedLog(this::isRestored);
     private final RaftDirectory directory;
     private final Fatal fatal;
 
@@ -143,7 +143,10 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         LogEntryProto entry = applied.take();
-        if (entry == null) {
+        int unreadBytes = applied.takeUnreadBytes();
+        if (unreadBytes > 0) {
+            applyUnread(term, index, unreadBytes);
+        } else if (entry == null) {
             super.notifyTermIndexUpdated(term, index);
             listener.onCommittedEmpty(term);
         } else if (!isAbandoned) {
@@ -165,10 +168,28 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
             listener.onCommitted(entry.getTerm(), entry.getIndex(), inputs);
             setLastAppliedTermIndex(new PlainTermIndex(entry.getTerm(), entry.getIndex()));
         } catch (IOException | RuntimeException e) {
-            fatal.onFatal("cannot execute a log entry: index=" + entry.getIndex() + ", " + e.getMessage(), e);
-            if (!tryAbandon()) {
-                throw new IllegalStateException("stopping the node: index=" + entry.getIndex(), e);
-            }
+            onApplyFailed(entry.getIndex(), e);
+        }
+    }
+
+    /** The first entry is always read, because it has the group's id. */
+    private boolean isRestored(long index) {
+        return hasApplied && !isAbandoned && listener.hasRestored(index);
+    }
+
+    private void applyUnread(long term, long index, int sizeBytes) {
+        try {
+            listener.onCommittedUnread(term, index, sizeBytes);
+            setLastAppliedTermIndex(new PlainTermIndex(term, index));
+        } catch (IOException | RuntimeException e) {
+            onApplyFailed(index, e);
+        }
+    }
+
+    private void onApplyFailed(long index, Exception failure) {
+        fatal.onFatal("cannot execute a log entry: index=" + index + ", " + failure.getMessage(), failure);
+        if (!tryAbandon()) {
+            throw new IllegalStateException("stopping the node: index=" + index, failure);
         }
     }
 

@@ -89,7 +89,8 @@ final class DiskProbe {
         while (!isStopped) {
             lacksSpace = isSpaceShort.getAsBoolean();
             long writes = logWrites.ended();
-            boolean isNeeded = writes == seenWrites || failure != null; // otherwise it would only delay the log's fsyncs
+            boolean isNeeded =
+                    writes == seenWrites || failure != null; // otherwise it would only delay the log's fsyncs
             if (isNeeded && System.nanoTime() - dueNanos >= 0) {
                 tryProbe();
                 dueNanos = System.nanoTime() + PROBE_NANOS;

@@ -5,13 +5,18 @@ import static io.dsfm.ratis.raft.segment.Records.join;
 import static io.dsfm.ratis.raft.segment.Records.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +59,26 @@ final class SegmentOutlineTest {
     void anEntryWithoutInputsNeedsAFullRead() throws IOException {
         assertThat(SegmentOutline.tryRead(write(7, 8, join(HEADER, record(7, new byte[1]), record(8)))))
                 .isNull();
+    }
+
+    @Test
+    void aVersionMarkerOrADecisionNeedsAFullRead() throws IOException {
+        List<Input> special = List.of(
+                new Input.Running(2),
+                new Input.Activate(1, 2),
+                new Input.Activate(1, 2, 99),
+                new Input.Decision(DecisionKind.UPHOLD, 0, 0));
+        assertThat(outlineWith(new Input.Checkpoint(1, 1))).isNotNull();
+        for (Input input : special) {
+            assertThat(outlineWith(input)).as("%s", input).isNull();
+        }
+    }
+
+    private @Nullable SegmentOutline outlineWith(Input input) throws IOException {
+        ByteBuffer entry = ByteBuffer.allocate(InputBatchCodec.HEADER_BYTES + InputBatchCodec.sizeBytes(input));
+        InputBatchCodec.writeHeader(entry, 0, 1);
+        InputBatchCodec.write(entry, input);
+        return SegmentOutline.tryRead(write(7, 8, join(HEADER, record(7, new byte[1]), record(8, entry.array()))));
     }
 
     @Test

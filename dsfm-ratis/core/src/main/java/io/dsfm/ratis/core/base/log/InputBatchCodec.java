@@ -40,6 +40,9 @@ public final class InputBatchCodec {
     /** Every remaining kind has two 8-byte fields. */
     private static final int TWO_LONGS_BYTES = 1 + 2 * Long.BYTES;
 
+    /** The start of an entry that holds any version marker. */
+    public static final int MARKER_PREFIX_BYTES = HEADER_BYTES + Math.max(ACTIVATE_JAR_BYTES, TWO_LONGS_BYTES);
+
     static final byte FORMAT = 1;
     static final byte SUBMIT = 1;
     static final byte OPEN_SESSION = 2;
@@ -172,6 +175,11 @@ public final class InputBatchCodec {
         }
         InputReader reader = new InputReader(0, entry);
         return reader.next() ? (Input.Decision) reader.input() : null;
+    }
+
+    /** Whether an entry has a version marker or a decision. Its first {@link #MARKER_PREFIX_BYTES} bytes suffice. */
+    public static boolean hasMarkerOrDecision(byte[] entry) {
+        return versionMarker(entry) != null || (entry.length > HEADER_BYTES && entry[HEADER_BYTES] == DECISION);
     }
 
     /** Overwrites the decision of an entry that has one with a {@link DecisionKind#VOID}. */
