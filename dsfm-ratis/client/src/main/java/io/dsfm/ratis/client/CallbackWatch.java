@@ -70,11 +70,7 @@ final class CallbackWatch {
         List<Call> overdue =
                 calls.stream().filter(call -> call.deadlineNanos() <= nowNanos).toList();
         if (!overdue.isEmpty() && isTaskPending) {
-            calls.removeIf(call -> call.deadlineNanos() <= nowNanos);
-            // Not the common pool, whose threads the program may have blocked too.
-            Thread thread = new Thread(() -> fail(overdue), "dsfm-callback-watch");
-            thread.setDaemon(true);
-            thread.start();
+            new FailingThread(overdue).start(); // they stay on the list, in case a callback blocks that thread too
         } else if (!overdue.isEmpty()) {
             queueTask();
         }
@@ -91,13 +87,30 @@ final class CallbackWatch {
         }
     }
 
-    private static void fail(List<Call> overdue) {
-        LOG.warn("a callback blocks the client's thread, failing the overdue calls: calls={}", overdue.size());
-        for (Call call : overdue) {
-            // The thread may continue at any moment, so the call is not known to stay unsent.
-            call.future()
-                    .completeExceptionally(new IndeterminateException(
-                            "deadline passed while a callback blocked the client's thread: executed=unknown"));
+    /** Whether this thread is failing overdue calls. Like the client's own thread, it runs callbacks, and must not wait for the window. */
+    static boolean isOwnThread() {
+        return Thread.currentThread() instanceof FailingThread;
+    }
+
+    /** Not the common pool, whose threads the program may have blocked too. */
+    private static final class FailingThread extends Thread {
+        private final List<Call> overdue;
+
+        FailingThread(List<Call> overdue) {
+            super("dsfm-callback-watch");
+            this.overdue = overdue;
+            setDaemon(true);
+        }
+
+        @Override
+        public void run() {
+            LOG.warn("a callback blocks the client's thread, failing the overdue calls: calls={}", overdue.size());
+            for (Call call : overdue) {
+                // The client's thread may continue at any moment, so the call is not known to stay unsent.
+                call.future()
+                        .completeExceptionally(new IndeterminateException(
+                                "deadline passed while a callback blocked the client's thread: executed=unknown"));
+            }
         }
     }
 }

@@ -49,7 +49,7 @@ final class PipelinedClient implements GroupClient {
     /** Completes when the client has stopped, with the termination future of its event loop. */
     private final CompletableFuture<Future<?>> ended = new CompletableFuture<>();
 
-    /** How many calls callbacks have made. Only the event loop writes it. */
+    /** How many calls callbacks have made. */
     private final AtomicLong chainedCalls = new AtomicLong();
 
     private PipelinedClient(ClientOptions options, Transport transport) {
@@ -149,8 +149,8 @@ final class PipelinedClient implements GroupClient {
     }
 
     private boolean reserve(Request request, boolean endsOnSilence) {
-        if (eventLoop.inEventLoop()) {
-            overdraw(); // only this thread can make room
+        if (eventLoop.inEventLoop() || CallbackWatch.isOwnThread()) {
+            overdraw(); // a callback would wait in vain, since only the event loop can make room
             chainedCalls.incrementAndGet();
             return true;
         }

@@ -227,6 +227,29 @@ class GroupClientTest {
         assertThat(client.submit(new byte[1]).join().sequence()).isEqualTo(1);
     }
 
+    @Test
+    void retriesDoNotDelayTheDeadlinesWhileACallbackBlocks() {
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        var unused = inCallback(() -> {
+            entered.complete(null);
+            return completedFuture(end.join());
+        });
+        entered.join();
+
+        CompletableFuture<?>[] calls = new CompletableFuture<?>[1_000]; // the whole window
+        for (int i = 0; i < calls.length; i++) {
+            calls[i] = client.submit(new byte[1], Duration.ofMillis(10))
+                    .handle((result, failure) -> client.submit(new byte[1]));
+        }
+
+        try {
+            assertThat(CompletableFuture.allOf(calls)).succeedsWithin(DEADLINE.dividedBy(2));
+        } finally {
+            end.complete(null);
+        }
+    }
+
     private <T> CompletableFuture<T> inCallback(Supplier<CompletableFuture<T>> callback) {
         client.ready().join();
         group.lead(null); // an answer that is already there would run the callback on this thread
