@@ -69,10 +69,8 @@ record CheckedData(
 
         long skimmedThrough = RaftStarter.skimmableThrough(raft);
         LogRecovery.Outcome log = RaftStarter.prepare(config, directory, synced, skimmedThrough);
+        SmallFile.UNREADABLE_LOG.delete(raft.path());
         LogDamage logDamage = log.damage();
-        if (logDamage == null) {
-            SmallFile.UNREADABLE_LOG.delete(raft.path());
-        }
         new ConfigurationFile(raft, members.index(), members.voters(), members.observers()).repair(logDamage != null);
 
         long cutIndex = logDamage == null ? LogDamage.NO_CUT : logDamage.cutIndex();

@@ -158,6 +158,11 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     }
 
     @Override
+    public boolean mayRestoreLocal() {
+        return snapshotParts.loader().mayRestoreLocal();
+    }
+
+    @Override
     public boolean hasRestored(long index) {
         return index <= snapshotParts.loader().restoredLocalIndex();
     }

@@ -106,6 +106,11 @@ final class RaftStarter {
 
     /** Translates a failure to start the replica or to restore the stored state. */
     static NodeStartException explain(RaftDirectory group, NodeConfig config, Throwable e) {
+        if (SmallFile.UNREADABLE_LOG.exists(group.path())) {
+            String remedy = "; restart the node, which then verifies its whole log, and repairs it if it can";
+            return new NodeStartException(
+                    Kind.FAILED, "cannot read an old log segment: directory=" + group.segments() + remedy, e);
+        }
         // Such an error may pass, and a supervisor does not restart a node whose data is damaged.
         boolean isDiskError = DiskFault.isDeviceError(e) || DiskFault.causes(e).anyMatch(StorageFaults::isOne);
         if (DiskFault.isEnvironmental(e) || (isDiskError && findDamage(group, e).isEmpty())) {

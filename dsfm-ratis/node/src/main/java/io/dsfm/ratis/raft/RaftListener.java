@@ -47,6 +47,9 @@ public interface RaftListener {
     /** The entry is committed, with the process's {@link Durability}. On the apply thread. */
     void onCommitted(long term, long index, byte[] inputs) throws IOException;
 
+    /** Whether the node has yet to find out if it can start from its local snapshot. */
+    boolean mayRestoreLocal();
+
     /** Whether the local snapshot from which the node has started contains this entry. */
     boolean hasRestored(long index);
 

@@ -2,7 +2,6 @@ package io.dsfm.ratis.node;
 
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Level;
@@ -13,7 +12,6 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots;
-import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.segment.SegmentOutline;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
@@ -125,7 +123,35 @@ final class OnDiskMachineTest {
     }
 
     @Test
-    void aStartSkimsTheLogBeforeACheckpointUnlessAReadHasFailed() throws Exception {
+    void aStartDoesNotReadTheOldLogBeforeItsCheckpoint() throws Exception {
+        stopAndDamageOldLog();
+
+        startAgain();
+
+        assertThat(List.of(reopened.get(), restored.get())).containsExactly(1, 0);
+        group.lead("n1");
+        submit(1);
+    }
+
+    @Test
+    void aStartThatNeedsADamagedOldEntryLetsTheNextOneRepairTheLog() throws Exception {
+        RaftDirectory raft = stopAndDamageOldLog();
+        Files.delete(group.raftFiles("n1", "local", ".*").get(0).resolve("checkpoint/table"));
+
+        Throwable failure = catchThrowable(() -> group.start("n1", group.config("n1")));
+        if (failure == null) { // the state is restored, and the node fails later
+            eventually("the damage is found", () -> SmallFile.UNREADABLE_LOG.exists(raft.path()));
+            group.stop("n1");
+        } else {
+            assertThat(failure).hasMessageContaining("restart the node");
+        }
+        startAgain();
+
+        assertThat(raft.damagedFiles().count()).isPositive();
+    }
+
+    /** Damages the first segment that n1 skims between its portable snapshot and its checkpoint. */
+    private RaftDirectory stopAndDamageOldLog() throws Exception {
         paddingBytes = 1 << 20; // a smaller state gets no incremental snapshots
         create(ON_DISK, ON_DISK, ON_DISK)
                 .with(new NodeConfig.Snapshots(1_000_000, 1L << 40, 2, 8 << 20))
@@ -135,34 +161,17 @@ final class OnDiskMachineTest {
         submitLarge(1_600);
         assertThat(snapshots().take(true).join().isLocal()).isTrue();
         group.stop("n1");
-        startAgain();
-        group.lead("n1");
-        submit(1);
-        assertThat(List.of(reopened.get(), restored.get())).containsExactly(1, 0);
-        group.stop("n1");
 
         RaftDirectory raft = RaftDirectory.of(directory.resolve("n1"), "test");
-        SegmentName damaged = SegmentName.in(raft.segments()).stream()
+        Path damaged = SegmentName.in(raft.segments()).stream()
                 .filter(segment -> segment.firstIndex() > portableIndex && SegmentOutline.tryRead(segment) != null)
                 .findFirst()
-                .orElseThrow();
-        byte[] bytes = Files.readAllBytes(damaged.path());
-        bytes[bytes.length - LARGE_BYTES / 2] ^= 1;
-        Files.write(damaged.path(), bytes);
-        // The node fails if Ratis reaches the entry before the state is restored.
-        if (catchThrowable(() -> group.start("n1", group.config("n1"))) == null) {
-            LogReader log = group.node("n1").parts().log().reader();
-            assertThatException().isThrownBy(() -> {
-                for (long index = damaged.firstIndex(); index <= damaged.endIndex(); index++) {
-                    log.read(index);
-                }
-            });
-            group.stop("n1");
-        }
-        assertThat(SmallFile.UNREADABLE_LOG.in(raft.path())).exists();
-
-        startAgain();
-        assertThat(raft.damagedFiles().count()).isPositive();
+                .orElseThrow()
+                .path();
+        byte[] bytes = Files.readAllBytes(damaged);
+        bytes[LARGE_BYTES / 2] ^= 1;
+        Files.write(damaged, bytes);
+        return raft;
     }
 
     private void submitLarge(int count) {

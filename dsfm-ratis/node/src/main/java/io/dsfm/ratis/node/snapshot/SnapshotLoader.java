@@ -183,6 +183,11 @@ public final class SnapshotLoader {
         });
     }
 
+    /** Whether the start may still succeed with the local snapshot. One that fails to restore is deleted. */
+    public boolean mayRestoreLocal() {
+        return !outcome.isDone() && !isSuperseded && local.exists();
+    }
+
     /** The last entry of the local snapshot from which this node has started, or {@link Snapshots#NONE}. */
     public long restoredLocalIndex() {
         return restoredLocalIndex;

@@ -441,9 +441,14 @@ public final class SegmentLog implements RaftLog {
     }
 
     /** Returns the size of an entry in a {@linkplain SegmentOutline skimmed} segment, and 0 for any other. */
-    public synchronized int skimmedBytes(long index) {
-        boolean isSkimmed = segments.contains(index) && segments.of(index).isSkimmed;
-        return isSkimmed ? segments.of(index).recordBytes(index) : 0;
+    public int skimmedBytes(long index) {
+        if (index > skimmedThrough) {
+            return 0;
+        }
+        synchronized (this) {
+            boolean isSkimmed = segments.contains(index) && segments.of(index).isSkimmed;
+            return isSkimmed ? segments.of(index).recordBytes(index) : 0;
+        }
     }
 
     /** The node exits if the reader is Ratis's apply thread. The next start must then find the damage, so that it can repair the log. */

@@ -30,6 +30,7 @@ final class AppliedLog {
     private @Nullable LogEntryProto hidden;
     private int unreadBytes;
 
+    /** {@code isRestored} may wait for the restore. */
     AppliedLog(LongPredicate isRestored) {
         this.isRestored = isRestored;
     }
@@ -57,8 +58,8 @@ final class AppliedLog {
     }
 
     private @Nullable LogEntryProto get(RaftLog log, long index) throws RaftLogIOException {
-        int bytes = isRestored.test(index) && log instanceof SegmentLog own ? own.skimmedBytes(index) : 0;
-        TermIndex unread = bytes == 0 ? null : log.getTermIndex(index);
+        int bytes = log instanceof SegmentLog own ? own.skimmedBytes(index) : 0;
+        TermIndex unread = bytes > 0 && isRestored.test(index) ? log.getTermIndex(index) : null;
         if (unread == null) {
             return hide(log.get(index));
         }

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -37,6 +39,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RatisStateMachine extends BaseStateMachine implements StateMachineStorage {
 
+    /** After this time, reading the log is the quicker way. */
+    private static final long RESTORE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final long startNanos = System.nanoTime();
     private final RaftListener listener;
     private final LeaderAppends appends;
     private final AppliedLog applied = new AppliedLog(this::isRestored);
@@ -96,9 +104,13 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
      * spin for ever, and the shutdown would wait for it. The remaining entries are ignored instead.
      */
     private boolean tryAbandon() {
-        RaftServer server = getServer().getNow(null);
-        isAbandoned = server != null && server.getLifeCycleState().isClosingOrClosed();
+        isAbandoned = isClosing();
         return isAbandoned;
+    }
+
+    private boolean isClosing() {
+        RaftServer server = getServer().getNow(null);
+        return server != null && server.getLifeCycleState().isClosingOrClosed();
     }
 
     private void continueAfter(@Nullable EntryId snapshot) {
@@ -172,8 +184,11 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
         }
     }
 
-    /** The first entry is always read, because it has the group's id. */
+    /** Waits for a local restore, which cannot use the entry anyway. The first entry is always read, because it has the group's id. */
     private boolean isRestored(long index) {
+        while (listener.mayRestoreLocal() && System.nanoTime() - startNanos < RESTORE_WAIT_NANOS && !isClosing()) {
+            LockSupport.parkNanos(this, POLL_NANOS);
+        }
         return hasApplied && !isAbandoned && listener.hasRestored(index);
     }
 
