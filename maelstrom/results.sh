@@ -29,21 +29,39 @@ failed_checkers() {
         END { print names }'
 }
 
-# Prints the first operation that Knossos cannot linearize, or Elle's kinds of anomalies.
+# Prints the first finding of each kind: the kinds of anomalies, the operation that a checker blames, and the values that were
+# duplicated or lost.
 failed_operation() {
-    result_tokens | awk '
+    result_tokens | awk -v longest=200 '
+        function kind_of_finding() {
+            if (last ~ /^:(anomaly|error)-types$/) return "types"
+            if (last == ":op" && key[depth - 1] == ":linearizable") return "operation"
+            if (key[2] != ":workload") return ""
+            if (last == "#jepsen.history.Op" && key[3] ~ /^:(errors|anomalies)$/) return "operation"
+            if (depth == 3 && last ~ /^:(duplicated|lost)$/) return last
+            return ""
+        }
         /^[[({]$/ {
             key[++depth] = last
-            is_finding = last == ":anomaly-types" || (last == ":op" && key[depth - 1] == ":linearizable")
-            if (is_finding && text == "") quoted = depth
+            if (!quoted && (kind = kind_of_finding()) != "" && !(kind in seen)) {
+                quoted = depth
+                text = kind ~ /^:/ ? kind " " : ""
+                words = 0
+            }
         }
-        quoted {
-            is_attached = text == "" || last ~ /^[[({]$/ || $0 ~ /^[])}]$/
+        quoted && length(text) <= longest {
+            is_attached = words++ == 0 || last ~ /^[[({]$/ || $0 ~ /^[])}]$/
             text = text (is_attached ? "" : " ") $0
         }
-        /^[])}]$/ { if (depth-- == quoted) quoted = 0 }
+        /^[])}]$/ && depth-- == quoted {
+            if (words > 2) { # more than the brackets
+                seen[kind] = 1
+                findings = findings (findings == "" ? "" : "; ") text (length(text) > longest ? " ..." : "")
+            }
+            quoted = 0
+        }
         { last = $0 }
-        END { print text }'
+        END { print findings }'
 }
 
 # Succeeds if the latest results count no message between nodes, which then use another network than Maelstrom's.
@@ -129,9 +147,9 @@ availability() {
         { now = substr($0, RSTART + length(":time ")) + 0 }
         /:type :ok/ || /:error \[:(key-does-not-exist|key-already-exists|precondition-failed|txn-conflict)/ { answered++ }
         # A pause of the workload itself, as before its final reads, is no outage.
-        /:type :invoke/ && !pending && !is_failing { since = now }
+        /:type :invoke/ && !pending && (!is_failing || now - completed > 5e9) { since = now }
         /:type :invoke/ { invoked++; pending++; next }
-        { pending--; is_failing = (answered == answered_before); answered_before = answered }
+        { pending--; completed = now; is_failing = (answered == answered_before); answered_before = answered }
         now - since > longest { longest = now - since }
         !is_failing { since = now }
         END {

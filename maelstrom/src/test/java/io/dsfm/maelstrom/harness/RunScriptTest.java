@@ -309,6 +309,10 @@ final class RunScriptTest {
                 {:index 5, :time 4500000000, :type :ok, :process 1, :f :read}
                 {:index 6, :time 20000000000, :type :invoke, :process 1, :f :read}
                 {:index 7, :time 20100000000, :type :ok, :process 1, :f :read}
+                {:index 8, :time 20200000000, :type :invoke, :process 2, :f :write}
+                {:index 9, :time 20300000000, :type :info, :process 2, :f :write, :error :net-timeout}
+                {:index 10, :time 31000000000, :type :invoke, :process 1, :f :read}
+                {:index 11, :time 31100000000, :type :ok, :process 1, :f :read}
                 """, "exit 1");
 
         Run run = run(here(), "lin-kv", "--nemesis", "partition");
@@ -318,11 +322,24 @@ final class RunScriptTest {
                 .contains(
                         "1 of 1 partitions cut a link, faulty variant (divergences: 2, quarantines: 1);",
                         "failed: workload; {:type :ok :f :read :value [1 -1]}\n",
-                        "answered: 75% of 4 operations; longest outage: 2.5 s",
+                        "answered: 66% of 6 operations; longest outage: 2.5 s",
                         "picture: " + picture.toRealPath());
 
         standIn(ABORTED_READ, "exit 1");
         assertThat(run(here(), "txn-list-append").output()).contains("failed: workload; (:G1a :G-single)\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            :errors (#jepsen.history.Op{:f :read, :value 142} #jepsen.history.Op{:f :read}) | {:f :read :value 142}
+            :anomaly-types (:G0), :anomalies {:G0 [{:cycle [#jepsen.history.Op{:f :txn}]}]} | (:G0); {:f :txn}
+            :lost (), :duplicated {7 2}                                                     | :duplicated {7 2}
+            :lost (3 4), :duplicated {}                                                     | :lost (3 4)
+            """)
+    void namesWhatEachCheckerBlames(String findings, String named) throws Exception {
+        standIn("{:workload {:valid? false, " + findings + "}}", "exit 1");
+
+        assertThat(run(here(), "g-counter").output()).contains("failed: workload; " + named + "\n");
     }
 
     @ParameterizedTest
