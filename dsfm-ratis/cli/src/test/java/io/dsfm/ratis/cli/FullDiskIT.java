@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.client.RefusedException;
+import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
@@ -120,7 +120,7 @@ final class FullDiskIT {
                         .start();
                 GroupClient client = group.client()) {
             byte[] input = ("long " + "0".repeat(4_000)).getBytes(UTF_8); // its result is small
-            int inputs = 1_040; // four segments, and the start of a fifth
+            int inputs = 2_050; // eight segments, which exceeds the margin of a disk that fills quickly
             for (int i = 0; i < inputs; i++) {
                 client.submit(input).join();
             }
@@ -128,7 +128,7 @@ final class FullDiskIT {
             File volume = disk.toFile();
             Files.write(disk.resolve("filler"), new byte[(int) volume.getUsableSpace() - (freeKibibytes << 10)]);
 
-            eventually("the log is compacted", () -> volume.getUsableSpace() > 3 << 20);
+            eventually("the log is compacted", () -> volume.getUsableSpace() > 6 << 20);
             assertThat(client.submit(input).join().sequence()).isEqualTo(inputs + 1);
         } finally {
             run("umount", "--lazy", disk.toString());
@@ -170,7 +170,8 @@ final class FullDiskIT {
                         client.submit(PADDING.getBytes(UTF_8), options).join().sequence();
             }
         } catch (CompletionException e) {
-            assertThat(e).cause().isInstanceOf(RefusedException.class).hasMessageContaining("nearly full");
+            // The outcome is unknown if a retry is in flight at the deadline.
+            assertThat(e).cause().isInstanceOf(GroupClientException.class).hasMessageContaining("nearly full");
             return sequence;
         }
     }
