@@ -106,6 +106,8 @@ final class ReadinessReasonTest {
                 NodeClient admin = NodeClient.connect(
                         group.config("n1").members().get(0).clientAddress(), "", Duration.ofSeconds(60))) {
             client.submit(input("one")).get();
+            // A leader that has just started can briefly give the same reason.
+            eventually("the node has become ready", group.node("n1")::isReady);
             try {
                 isArmed.set(true);
                 admin.snapshot();
