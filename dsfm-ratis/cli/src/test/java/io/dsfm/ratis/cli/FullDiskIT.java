@@ -16,6 +16,7 @@ import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,8 +38,9 @@ final class FullDiskIT {
     @TempDir
     private Path folder;
 
-    @Test
-    void theNodeEndsAndSaysWhyTheGroupGoesOnAndWithRoomItComesBack() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n3"}) // a full leader hands over, and then cannot store the new term's members
+    void theNodeEndsAndSaysWhyTheGroupGoesOnAndWithRoomItComesBack(String leader) throws Exception {
         try (DsfmProcesses processes = new DsfmProcesses(folder)) {
             EchoGroup group =
                     new EchoGroup(folder, processes, node -> "127.0.0.1", node -> "snapshots: {segment-bytes: 1MiB}\n");
@@ -52,9 +54,13 @@ final class FullDiskIT {
                 group.start("n2");
                 group.run("n1", "submit", "first");
                 group.awaitExecuted("n3", 1);
+                group.run("n1", "transfer", leader);
 
                 Path filler = disk.resolve("filler");
                 fill(filler);
+                if (leader.equals("n3")) {
+                    eventually("it hands over", () -> !full.isAlive() || hasHandedOver(processes, full));
+                }
                 submit(NodeConfigReader.read(group.config("n1")));
 
                 assertThat(DsfmProcesses.exitCode(full))
@@ -157,6 +163,14 @@ final class FullDiskIT {
             }
         } finally {
             run("umount", "--lazy", disk.toString());
+        }
+    }
+
+    private static boolean hasHandedOver(DsfmProcesses processes, Process node) {
+        try {
+            return processes.errors(node).contains("nearly full, transferring leadership");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

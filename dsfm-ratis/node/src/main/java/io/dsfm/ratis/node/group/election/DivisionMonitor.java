@@ -7,6 +7,7 @@ import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.thread.Fatal;
+import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -30,6 +31,9 @@ public final class DivisionMonitor {
 
     /** Allows for a slow disk: a candidate persists its vote before it sends any request. */
     private static final long SILENT_MILLIS_MIN = 3_000;
+
+    /** With less free space, the disk counts as full. Closing the log frees the space that it has preallocated. */
+    private static final long FULL_BYTES = 1 << 20;
 
     private final NodeConfig config;
     private final Members members;
@@ -110,8 +114,15 @@ public final class DivisionMonitor {
                 : "damaged files: " + String.join(", ", damage)
                         + "; restart the node, which then repairs its log if a snapshot or the group has those entries";
         fatal.onFatal(
-                "Apache Ratis has closed this node's Raft division, " + why,
+                "Apache Ratis has closed this node's Raft division, " + describeFullDisk() + why,
                 new IllegalStateException("the division is closed"));
+    }
+
+    /** Ratis only logs why it closes. A full disk does that when it stores the members, which every new term repeats. */
+    private String describeFullDisk() {
+        File disk = config.dataDirectory().toFile();
+        boolean isFull = disk.getUsableSpace() < FULL_BYTES && disk.getTotalSpace() > 0;
+        return isFull ? "and the disk is full; " : "";
     }
 
     private void becomeFollower() {
