@@ -70,6 +70,9 @@ abstract class ExecutionFixture {
     /** How often the instance has looked for an entry. */
     final AtomicInteger looks = new AtomicInteger();
 
+    /** How many turns the release thread has begun. It reads its clock once in each, after the commands. */
+    private final AtomicInteger turns = new AtomicInteger();
+
     Instance instance;
     Execution execution;
 
@@ -129,7 +132,7 @@ abstract class ExecutionFixture {
                 rules,
                 alarm,
                 new ResultPublisher(stream, Settings.INITIAL),
-                System::nanoTime,
+                this::onTurn,
                 acknowledged -> {},
                 fatal);
         QueryRunner queries = new QueryRunner(instances, feed, release.cycle(), rules.arbiter(), System::nanoTime);
@@ -145,6 +148,11 @@ abstract class ExecutionFixture {
         execution.stop();
         execution.stream().stop();
         assertThat(failures).isEmpty();
+    }
+
+    private long onTurn() {
+        turns.incrementAndGet();
+        return System.nanoTime();
     }
 
     private long looks() {
@@ -198,10 +206,14 @@ abstract class ExecutionFixture {
         eventually("entry " + index + " is executed", () -> instance.progress().index() == index);
     }
 
-    /** Everything told to the release thread before has had its consequences. */
+    /**
+     * Everything told to the release thread before has had its consequences. One turn can answer several questions in a row, so this
+     * counts turns: the current one, a whole one, and the start of the next.
+     */
     final void drained() throws Exception {
-        for (int i = 0; i < 2; i++) {
-            execution.release().scores().get(10, TimeUnit.SECONDS);
+        int third = turns.get() + 3;
+        while (turns.get() < third) {
+            execution.release().nextTurn().get(10, TimeUnit.SECONDS);
         }
     }
 
