@@ -137,13 +137,15 @@ public final class NodeConfigReader {
         ConfigPaths paths = new ConfigPaths(file, node == null ? "" : node);
         Path dataDirectory = paths.read(root, "data-directory", "the path of a directory");
         String application = root.text("application", LABEL, LABEL_RULE);
-        List<InstanceProfile> instances = root.items(
+        List<InstanceProfile> listed = root.items(
                 "variants",
                 MAX_VARIANTS,
                 LABEL,
                 LABEL_RULE,
                 InstanceProfile::of,
                 section -> InstanceProfileReader.read(section, paths));
+        List<InstanceProfile> staggered = StaggerReader.read(root, Objects.requireNonNullElse(listed, List.of()));
+        List<InstanceProfile> instances = listed == null ? null : staggered;
         if (named != null && !ids.isEmpty() && !ids.contains(named)) {
             root.reject("node", named, "the id of one of the members: " + String.join(", ", ids));
         }

@@ -22,6 +22,9 @@ public record ProcessOptions(@Nullable Path java, List<String> options, List<Str
     /** The value of {@code replaceAtPercent} that disables replacement. */
     public static final int NEVER = 0;
 
+    /** Internal: the start of the option that numbers a staggered instance, as in {@code -Ddsfm.stagger=1/2}. */
+    public static final String STAGGER = "-Ddsfm.stagger=";
+
     /** The node's JDK with default options. */
     public static final ProcessOptions DEFAULT = new ProcessOptions(null, List.of(), List.of(), NEVER);
 

@@ -131,6 +131,7 @@ final class ConfigurationPageTest {
         defaults.put("leader-return-delay", DurationText.format(priorities.returnDelay()));
         defaults.put("bootstrap", NodeConfigWriter.name(config.bootstrap())); // written only if changed
         defaults.put("deploy", config.network().deploy() ? "on" : "off"); // written only if changed
+        defaults.put("stagger", config.instances().size() > 1 ? "on" : "off"); // written as the instances' options
         defaults.put("callers", config.network().callers() ? "on" : "auto"); // written only if changed
         defaults.put("sessions.expired-ids", config.sessions().forgetsExpiredIds() ? "forget" : "remember"); // likewise
         Idempotency keys = config.sessions().idempotency(); // written only if changed

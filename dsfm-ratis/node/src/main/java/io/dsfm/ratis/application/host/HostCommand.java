@@ -95,6 +95,7 @@ public final class HostCommand {
         // An archive works only with the JVM that built it.
         List<String> archive = java == null ? JvmFlags.archive(options.options()) : List.of();
         command.addAll(archive);
+        command.addAll(Stagger.flags(options.options()));
         command.addAll(options.options()); // last, so that they take precedence
         command.add("-cp");
         command.add(archive.isEmpty() ? JvmFlags.classPath() : JvmFlags.classPathForArchive());

@@ -1,0 +1,56 @@
+package io.dsfm.ratis.application.host;
+
+import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.support.memory.HostMemory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The JVM options of a staggered instance. Identical instances allocate the same objects, and so would collect them at the same time.
+ *
+ * @param number the instance's place among the node's staggered instances, from 1
+ */
+record Stagger(int number, int count) {
+
+    private static final Pattern OPTION = Pattern.compile(Pattern.quote(ProcessOptions.STAGGER) + "([1-8])/([2-8])");
+    private static final Pattern HEAP_SIZE = Pattern.compile("-Xm[sx].*|-XX:\\w*(HeapSize|RAM)\\w*=.*");
+
+    /**
+     * By number, the heap's size as a multiple of the young generation's. That also gives each old generation another size. No two
+     * have a common factor, and the first two are close to the golden ratio, so their collections rarely fall together.
+     */
+    private static final List<Integer> HEAP_PER_YOUNG = List.of(13, 21, 17, 29, 11, 19, 23, 31);
+
+    /** The share of the memory that the instances' heaps get at most. The node and the JVMs themselves need the rest. */
+    private static final double HEAPS_SHARE = 0.6;
+
+    /** Returns the options to put before the given ones; none unless those mark the instance as staggered. */
+    static List<String> flags(List<String> given) {
+        return given.stream()
+                .map(OPTION::matcher)
+                .filter(Matcher::matches)
+                .map(found -> new Stagger(Integer.parseInt(found.group(1)), Integer.parseInt(found.group(2))))
+                .findFirst()
+                .map(stagger -> stagger.flags(
+                        given,
+                        Runtime.getRuntime().availableProcessors(),
+                        Runtime.getRuntime().maxMemory(),
+                        HostMemory.limitBytes()))
+                .orElse(List.of());
+    }
+
+    List<String> flags(List<String> given, int cores, long nodeHeapBytes, long memoryBytes) {
+        List<String> flags = new ArrayList<>();
+        flags.add("-XX:NewRatio=" + (HEAP_PER_YOUNG.get(number - 1) - 1));
+        flags.add("-XX:ParallelGCThreads="
+                + Math.max(1, (cores - 1) / count)); // leaves cores for the others and the node
+        flags.add("-XX:+ExplicitGCInvokesConcurrent"); // all heaps get full together, and the HeapGauge then collects
+        if (given.stream().noneMatch(HEAP_SIZE.asMatchPredicate())) { // the node's heap was sized for the state
+            long heapBytes = Math.min(nodeHeapBytes, (long) (memoryBytes * HEAPS_SHARE / count));
+            flags.add("-Xmx" + (heapBytes >> 20) + "m");
+        }
+        return flags;
+    }
+}
