@@ -81,6 +81,10 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
                         ReleasePolicy.parse(config.arbiter().policy())),
                 release::decidedPosition,
                 release::onFarBehind);
+        boolean hasSpareInstance = instances.size() > leadLimit.needed();
+        digests.mayTakeTurnsWhile(() -> hasSpareInstance
+                && instances.stream().allMatch(Instance::isTrusted)
+                && stored.members().voters().size() > 1);
         boolean isCommitted = rules.level() == ReleaseLevel.COMMITTED;
         FlushDelay flushes =
                 isCommitted ? FlushDelay.NONE : new FlushDelay(config.timeouts().flushPause());

@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
  *
  * <p>Digests can be compared only at the same sequence. The first instance to reach a sequence therefore decides for
  * all, and skips it unless every instance can afford it. Results wait for a leader's only instance, so its slow digests get a
- * smaller share.
+ * smaller share. A leader that can spare an instance gives each slow digest to only one, in turn, so that the others keep
+ * supplying results. The other voters still compare that state with all of theirs.
  *
  * <p>Threading: any thread.
  */
@@ -31,13 +32,22 @@ public final class DigestSchedule {
     private static final int LEADER_COST_FACTOR = 8;
     private static final int CHANGES_MAX = 4_096;
 
+    // Who takes a digest, unless it is the instance with one ordinal.
+    private static final int NOBODY = -1;
+    private static final int EVERYBODY = -2;
+
     private final List<Cost> costs = new ArrayList<>();
     private final LongSupplier nanoClock;
     private final Listener listener;
-    /** The sequences from which on digests are taken or skipped. Before the first one, they are taken. */
-    private final TreeMap<Long, Boolean> changes = new TreeMap<>();
+    /** Who takes the digests from each of these sequences on. Before the first one, everybody does. */
+    private final TreeMap<Long, Integer> changes = new TreeMap<>();
 
     private volatile BooleanSupplier isLeader = () -> false;
+    private volatile BooleanSupplier mayTakeTurns = () -> false;
+    private int lastTurn;
+    /** Whether the instance with the last turn has yet to finish its digest. Until then, its budget does not show the cost. */
+    private boolean isTurnOpen;
+
     private long decidedThrough;
     private long skipped;
 
@@ -70,12 +80,18 @@ public final class DigestSchedule {
         isLeader = condition;
     }
 
+    /** Sets when all instances are trusted, results need fewer, and there are other voters with which to compare a single digest. */
+    public void mayTakeTurnsWhile(BooleanSupplier condition) {
+        mayTakeTurns = condition;
+    }
+
     /** Returns the schedule as one instance's replicas see it. */
     public StateDigests of(int ordinal) {
         return new StateDigests() {
             @Override
             public boolean isDue(long sequence) {
-                return decide(sequence);
+                int taker = decide(sequence);
+                return taker == EVERYBODY || taker == ordinal;
             }
 
             @Override
@@ -98,22 +114,38 @@ public final class DigestSchedule {
         };
     }
 
-    private synchronized boolean decide(long sequence) {
-        Map.Entry<Long, Boolean> change = changes.floorEntry(sequence);
-        boolean wasDue = change == null || change.getValue();
+    /** Returns who takes the digest at this sequence. */
+    private synchronized int decide(long sequence) {
+        Map.Entry<Long, Integer> change = changes.floorEntry(sequence);
+        int before = change == null ? EVERYBODY : change.getValue();
         if (sequence <= decidedThrough) {
-            return wasDue;
+            return before;
         }
-        boolean isDue = tryTake(sequence / (sequence - decidedThrough));
+        int taker = tryTake(sequence / (sequence - decidedThrough)) ? nextTaker() : NOBODY;
         decidedThrough = sequence;
-        if (isDue != wasDue) {
-            changes.put(sequence, isDue);
+        if (taker != before) {
+            changes.put(sequence, taker);
         }
         if (changes.size() > CHANGES_MAX) {
             changes.pollFirstEntry(); // an instance this far behind is being rebuilt, and is not compared
         }
-        skipped += isDue ? 0 : 1;
-        return isDue;
+        skipped += taker == NOBODY ? 1 : 0;
+        return taker;
+    }
+
+    private int nextTaker() {
+        // One quick instance is enough to supply the results.
+        boolean delaysResults = isLeader.getAsBoolean() && costs.stream().allMatch(cost -> cost.isSlow);
+        if (!delaysResults || !mayTakeTurns.getAsBoolean()) {
+            isTurnOpen = false;
+            return EVERYBODY;
+        }
+        if (isTurnOpen) {
+            return NOBODY;
+        }
+        isTurnOpen = true;
+        lastTurn = (lastTurn + 1) % costs.size();
+        return lastTurn;
     }
 
     /** After skipping, waits for a round multiple of the interval, so that nodes with different costs have digests in common. */
@@ -143,6 +175,7 @@ public final class DigestSchedule {
     private synchronized boolean record(Cost cost, long costNanos, long nowNanos) {
         cost.isSlow = costNanos >= VERY_SLOW_NANOS || costNanos >= SLOW_NANOS && cost.lastNanos >= SLOW_NANOS;
         cost.lastNanos = costNanos;
+        isTurnOpen &= !cost.equals(costs.get(lastTurn));
         boolean delaysResults = cost.isSlow && costs.size() == 1 && isLeader.getAsBoolean();
         cost.budget.charge(delaysResults ? LEADER_COST_FACTOR * costNanos : costNanos, nowNanos);
         return cost.isSlow;

@@ -89,6 +89,47 @@ final class DigestScheduleTest {
                 .containsAnyElementsOf(ofFollower.subList(1, ofFollower.size()));
     }
 
+    /** Returns a leader's schedule for two instances whose digests are known to be slow, and are due again. */
+    private DigestSchedule slowPair(boolean mayTakeTurns) {
+        DigestSchedule schedule = schedule(2);
+        schedule.leadsWhile(() -> true);
+        schedule.mayTakeTurnsWhile(() -> mayTakeTurns);
+        digest(schedule.of(0), 600 * MILLI);
+        digest(schedule.of(1), 600 * MILLI);
+        nowNanos += 100_000 * MILLI;
+        return schedule;
+    }
+
+    private static List<Boolean> dueAt(DigestSchedule schedule, long sequence) {
+        return List.of(schedule.of(0).isDue(sequence), schedule.of(1).isDue(sequence));
+    }
+
+    @Test
+    void aLeadersInstancesTakeSlowDigestsInTurnsThatNeverOverlap() {
+        DigestSchedule schedule = slowPair(true);
+        assertThat(dueAt(schedule, 1_000)).containsExactly(false, true);
+        assertThat(dueAt(schedule, 2_000)).as("the digest has not ended").containsExactly(false, false);
+
+        digest(schedule.of(1), 600 * MILLI);
+        nowNanos += 100_000 * MILLI;
+
+        assertThat(dueAt(schedule, 3_000)).containsExactly(true, false);
+        assertThat(dueAt(schedule, 1_000)).as("after a rollback").containsExactly(false, true);
+    }
+
+    @Test
+    void withoutASpareInstanceOrOtherVotersAllTakeASlowDigest() {
+        assertThat(dueAt(slowPair(false), 1_000)).containsExactly(true, true);
+    }
+
+    @Test
+    void allOfAFollowersInstancesTakeASlowDigest() {
+        DigestSchedule schedule = slowPair(true);
+        schedule.leadsWhile(() -> false);
+
+        assertThat(dueAt(schedule, 1_000)).containsExactly(true, true);
+    }
+
     @Test
     void aLongPauseDuringACheapDigestIsNotSlow() {
         DigestSchedule schedule = schedule(1);
