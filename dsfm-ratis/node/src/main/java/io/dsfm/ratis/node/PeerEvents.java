@@ -114,6 +114,7 @@ final class PeerEvents implements PeerListener {
     /** Runs one tick, and {@code housekeeping} if it is a slow tick. */
     void onTick(int tick, Runnable housekeeping) {
         boolean isSlowTick = tick % Ticker.SLOW_TICKS == 0;
+        boolean isRepeatDue = tick % Ticker.REPEAT_TICKS == 0;
         if (isSlowTick) {
             peers.membership.follow();
         } else {
@@ -123,7 +124,7 @@ final class PeerEvents implements PeerListener {
         Watermark released = execution.release().released().watermark();
         recovery.learn(released);
         recovery.onLog(log.lastFlushedEntry()); // only fsynced entries end recovery
-        peers.progress.announceWatermark(released, isSlowTick);
+        peers.progress.announceWatermark(released, isRepeatDue);
 
         tickJoin(isSlowTick);
         if (join.isParticipating()) {
@@ -137,7 +138,7 @@ final class PeerEvents implements PeerListener {
         peers.followers.onTick(execution.release().released().index());
         // First, since a turn changes the successor.
         peers.snapshotPolls.tick(peers.sender.leaderTerm(), peers.changes.othersAndNewcomer(), members.voters());
-        peers.progress.announceSuccessor(members.voters(), isSlowTick);
+        peers.progress.announceSuccessor(members.voters(), isRepeatDue);
         if (!peers.progress.isAcknowledging()) { // no result waits for these reports, so ticks suffice
             peers.progress.reportExecuted(tick / Ticker.SLOW_TICKS);
         }

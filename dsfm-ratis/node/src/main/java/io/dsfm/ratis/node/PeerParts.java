@@ -120,7 +120,9 @@ final class PeerParts {
 
         sender = new ProgressSender(node, members, network, log, execution, recovery, disk);
         boolean isAcknowledging = ReleaseRules.level(config) != ReleaseLevel.COMMITTED;
-        progress = new ProgressProtocol(sender, log, execution, recovery, followers, isAcknowledging);
+        snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);
+        progress = new ProgressProtocol(
+                sender, log, execution, recovery, followers, snapshotPolls::hasNews, isAcknowledging);
         recoveryPolls = new RecoveryProtocol(sender, members, log, recovery, stored.restoredTerm());
         // Only a leader with a lease can be sure that no other leader has promoted the node.
         joinPolls = new JoinProtocol(
@@ -140,7 +142,6 @@ final class PeerParts {
         removal = new RemovalProtocol(sender, members, membership, division, hasLease);
 
         rivals = new Rivals(config, directory, fileWriter, members::contains, () -> catchUp.leaderId() != null, fatal);
-        snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);
         fallbacks = new FallbackProtocol(node, members, network, log, execution);
         execution.release().fallbacks().connect(fallbacks);
         queries = new QueryProtocol(node, members, network, log, execution);

@@ -54,6 +54,7 @@ public final class SnapshotProtocol implements AutoCloseable {
     private final SnapshotServer releasedStateServer;
     private final Queue<Runnable> updates = new ConcurrentLinkedQueue<>();
     private volatile Map<String, Long> executedIndices = Map.of();
+    private volatile boolean hasNews = true;
 
     /** The schedule of {@link #ledTerm}; null unless this node leads. */
     private @Nullable SnapshotTurns turns;
@@ -96,6 +97,8 @@ public final class SnapshotProtocol implements AutoCloseable {
         List<SnapshotTurns.Poll> polls;
         synchronized (this) {
             long nowNanos = System.nanoTime();
+            hasNews = phase() != Phase.IDLE
+                    || !snapshots.store.restores().outcomes().failures().isEmpty();
             if (log.isLeader()) {
                 scheduledNanos = nowNanos;
                 cancelPause(isFollowersPause && !others.isEmpty(), "this node has become the leader");
@@ -116,6 +119,7 @@ public final class SnapshotProtocol implements AutoCloseable {
             schedule = turns;
             schedule.onMembers(others, voters);
             schedule.onDamagedThrough(execution.feed().damagedThrough());
+            schedule.expectNews(hasNews || followers.mayHaveSnapshotNews(others));
             long neededIndex = snapshots.waitingIndex();
             polls = schedule.tick(nowNanos, committedIndex, neededIndex);
             followers.onSnapshots(schedule.busy(), schedule.in(Phase.RESTORING));
@@ -123,6 +127,11 @@ public final class SnapshotProtocol implements AutoCloseable {
             lead(schedule, neededIndex);
         }
         polls.forEach(poll -> send(schedule, leaderTerm, poll));
+    }
+
+    /** Whether a poll would learn more from this node than its progress, as of the last tick. */
+    public boolean hasNews() {
+        return hasNews;
     }
 
     private void follow(long nowNanos, boolean isOnlyMember) {

@@ -46,6 +46,8 @@ final class SnapshotTurns {
 
     /** The poll interval while no snapshot is needed or in progress. */
     static final long IDLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** The same while all members say in their progress reports that they have no news. */
+    static final long QUIET_POLL_NANOS = SILENT_NANOS / 2;
     /** A member is behind if it has not executed what was committed one to two of these intervals ago. */
     static final long LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -128,6 +130,7 @@ final class SnapshotTurns {
     private long neededNanos;
 
     private long damagedIndex = NONE;
+    private boolean expectsNews = true;
 
     private long recentCommitIndex;
     private long olderCommitIndex;
@@ -152,6 +155,10 @@ final class SnapshotTurns {
     /** Sets the last entry that the leader cannot read from its log, or {@link #NONE}. */
     void onDamagedThrough(long index) {
         damagedIndex = index;
+    }
+
+    void expectNews(boolean expects) {
+        expectsNews = expects;
     }
 
     /**
@@ -180,7 +187,9 @@ final class SnapshotTurns {
         List<Poll> polls = new ArrayList<>();
         for (Member member : members.values()) {
             boolean isUrgent = isActive && member.isAnswering && member.phase != Phase.UNABLE;
-            long intervalNanos = member.isPolled ? SILENT_NANOS : isUrgent ? 0 : IDLE_POLL_NANOS;
+            boolean isQuiet = !expectsNews && member.isAnswering && member.phase == Phase.IDLE;
+            long idleNanos = isQuiet ? QUIET_POLL_NANOS : IDLE_POLL_NANOS;
+            long intervalNanos = member.isPolled ? SILENT_NANOS : isUrgent ? 0 : idleNanos;
             if (now - member.polledNanos >= intervalNanos) {
                 polls.add(new Poll(member.node, member.grantIndex));
                 member.grantIndex = NONE;

@@ -32,6 +32,7 @@ final class SnapshotTurnsTest {
         long failures;
         boolean isDown;
         boolean isDiverged;
+        int polls;
     }
 
     private final Map<String, Node> nodes = new LinkedHashMap<>();
@@ -70,6 +71,7 @@ final class SnapshotTurnsTest {
 
     private void answer(Poll poll) {
         Node node = node(poll.node());
+        node.polls++;
         if (node.isDown) {
             turns.onUnreachable(poll.node());
             return;
@@ -90,6 +92,20 @@ final class SnapshotTurnsTest {
     private void finish(String name) {
         node(name).phase = Phase.IDLE;
         node(name).snapshotIndex = node(name).executed;
+    }
+
+    @Test
+    void pollsOnceASecondUntilAMemberHasNews() {
+        members("a", "b");
+        turns.expectNews(false);
+        run(10 * SECOND + SECOND / 2);
+        assertThat(node("a").polls).isEqualTo(11);
+
+        node("a").phase = Phase.WAITING;
+        turns.expectNews(true);
+        run(2 * TICK_NANOS);
+
+        assertThat(grants).containsExactly("a");
     }
 
     @Test

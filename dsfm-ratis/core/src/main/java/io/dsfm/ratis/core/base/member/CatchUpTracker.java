@@ -52,6 +52,11 @@ public final class CatchUpTracker {
         toleratedNanos = nowNanos;
     }
 
+    /** Whether a poll is a probe. The ids of other polls start from a clock in nanoseconds. */
+    public static boolean isProbe(long id) {
+        return id > 0 && id <= PROBE_ID_MAX;
+    }
+
     /** Records a probe, and returns the id that its reply must echo. */
     public long probe(long sentNanos) {
         lastId = lastId % PROBE_ID_MAX + 1;

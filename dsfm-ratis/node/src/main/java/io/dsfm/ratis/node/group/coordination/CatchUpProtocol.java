@@ -21,6 +21,8 @@ public final class CatchUpProtocol {
     private static final Duration TOLERANCE_MIN = Duration.ofSeconds(5);
     /** A node that is not caught up probes on every tick for this long, so that a short wait is not rounded up. */
     private static final long EAGER_NANOS = Duration.ofSeconds(10).toNanos();
+    /** A node with less lag does not probe, so that one which keeps up does so on every other slow tick. */
+    private static final long CURRENT_NANOS = Duration.ofMillis(300).toNanos();
 
     private final ProgressSender sender;
     private final RaftStatus log;
@@ -144,7 +146,9 @@ public final class CatchUpProtocol {
             tracker.update(
                     nowNanos, entry -> stored.compareTo(entry) >= 0 && (hasExecutedAll || executed >= entry.index()));
         }
-        probe(nowNanos);
+        if (!isCaughtUp || lagNanos() > CURRENT_NANOS) {
+            probe(nowNanos);
+        }
     }
 
     private void probe(long nowNanos) {

@@ -10,24 +10,26 @@ import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The steady-state exchange: followers report how far they have executed, and the leader announces its watermark and
- * its designated successor. Messages can be lost, so slow ticks repeat them even if nothing has changed.
+ * its designated successor. Messages can be lost, so they are repeated even if nothing has changed.
  *
  * <p>Threading: the leader's announcements on the tick thread; the rest on any thread.
  */
 public final class ProgressProtocol {
 
     /** The last report to a leader. The same entry is reported again only in a later period. */
-    private record Report(String leader, EntryId executed, int period) {}
+    private record Report(String leader, EntryId executed, boolean hasSnapshotNews, int period) {}
 
     private final ProgressSender sender;
     private final RaftStatus log;
     private final Execution execution;
     private final RecoveryState recovery;
     private final FollowerTracker followers;
+    private final BooleanSupplier hasSnapshotNews;
     /** Whether reports count as acknowledgements, as they do at release levels {@code covered} and {@code local}. */
     private final boolean isAcknowledging;
 
@@ -42,12 +44,14 @@ public final class ProgressProtocol {
             Execution execution,
             RecoveryState recovery,
             FollowerTracker followers,
+            BooleanSupplier hasSnapshotNews,
             boolean isAcknowledging) {
         this.sender = sender;
         this.log = log;
         this.execution = execution;
         this.recovery = recovery;
         this.followers = followers;
+        this.hasSnapshotNews = hasSnapshotNews;
         this.isAcknowledging = isAcknowledging;
     }
 
@@ -65,7 +69,7 @@ public final class ProgressProtocol {
             return;
         }
         EntryId executed = execution.executed();
-        Report report = new Report(leader, executed, period);
+        Report report = new Report(leader, executed, hasSnapshotNews.getAsBoolean(), period);
         if (report.equals(reported)) {
             return; // no progress, or another instance has already reported it
         }
@@ -73,7 +77,7 @@ public final class ProgressProtocol {
         if (isAcknowledging) {
             recovery.acknowledge(executed);
         }
-        sender.sendExecuted(leader, executed);
+        sender.sendExecuted(leader, executed, report.hasSnapshotNews());
     }
 
     /** A leader may be silent because its disk hangs. It steps aside only if it hears that other disks work. */
@@ -85,6 +89,7 @@ public final class ProgressProtocol {
 
     public void onExecuted(String follower, Peer.Executed report) {
         followers.onDisk(follower, report.getHasSlowDisk(), System.nanoTime());
+        followers.onSnapshotNews(follower, !report.getHasNoSnapshotNews());
         followers.onSyncTime(follower, report.getSyncMillis());
         followers.onExecuted(follower, report.getEntry().getIndex(), report.getCannotLead());
         if (isAcknowledging) {
@@ -96,19 +101,19 @@ public final class ProgressProtocol {
         execution.release().onComputed(follower, PeerCodec.decode(last));
     }
 
-    public void announceWatermark(Watermark released, boolean isSlowTick) {
-        if (sender.isLeader() && (!released.equals(announcedWatermark) || isSlowTick)) {
+    public void announceWatermark(Watermark released, boolean isRepeatDue) {
+        if (sender.isLeader() && (!released.equals(announcedWatermark) || isRepeatDue)) {
             announcedWatermark = released;
             sender.others().forEach(node -> sender.sendLeaderReport(node, ProgressSender.NO_POLL));
         }
     }
 
-    public void announceSuccessor(List<String> voters, boolean isSlowTick) {
+    public void announceSuccessor(List<String> voters, boolean isRepeatDue) {
         long arrivals = followers.arrivals();
         String successor = sender.isLeader() ? followers.designated().orElse(null) : null;
         boolean hasChanged = !Objects.equals(successor, announcedSuccessor) || arrivals != announcedArrivals;
         int index = successor == null ? -1 : voters.indexOf(successor);
-        if (index >= 0 && (hasChanged || isSlowTick)) {
+        if (index >= 0 && (hasChanged || isRepeatDue)) {
             var designated = Peer.Designated.newBuilder().setVoterIndex(index);
             sender.broadcastAsLeader(header -> Peer.Notice.newBuilder().setDesignated(designated.setHeader(header)));
         }

@@ -113,7 +113,7 @@ public final class ProgressSender {
     }
 
     /** Reports an executed entry on the connection that brought it. */
-    void sendExecuted(String leader, EntryId entry) {
+    void sendExecuted(String leader, EntryId entry, boolean hasSnapshotNews) {
         long term = log.term();
         recovery.learn(execution.release().released().watermark());
         // Leaders of all versions pass over a follower that reports this flag when they choose a successor.
@@ -124,7 +124,8 @@ public final class ProgressSender {
                 .setWatermark(PeerCodec.encode(recovery.watermark()))
                 .setCannotLead(cannotLead)
                 .setHasSlowDisk(disk.isSlow())
-                .setSyncMillis(disk.syncMillis() + 1);
+                .setSyncMillis(disk.syncMillis() + 1)
+                .setHasNoSnapshotNews(!hasSnapshotNews);
         network.tellBack(
                 leader,
                 PeerMessage.PROGRESS,

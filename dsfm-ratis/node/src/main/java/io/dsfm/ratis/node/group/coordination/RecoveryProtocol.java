@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.group.coordination;
 
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.member.CatchUpTracker;
 import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.membership.Members;
@@ -32,6 +33,9 @@ public record RecoveryProtocol(
 
     public void onPoll(String from, long pollId) {
         sender.sendLeaderReport(from, pollId);
+        if (sender.isLeader() && CatchUpTracker.isProbe(pollId)) {
+            return; // a probe needs only the leader's report
+        }
         boolean counts = sender.isLeader() || members.mayHoldCovered(sender.self());
         EntryId last = counts ? log.lastEntry() : EntryId.NONE;
         var report = Peer.LogReport.newBuilder().setHeader(sender.header(last)).setPollId(pollId);

@@ -20,8 +20,10 @@ import org.slf4j.event.Level;
 public final class Ticker {
 
     public static final long TICK_MILLIS = 20;
-    /** One tick in this many is a slow tick, which repeats messages and runs housekeeping. */
+    /** One tick in this many is a slow tick, which reports to the leader and runs housekeeping. */
     public static final int SLOW_TICKS = 10;
+    /** A leader repeats an unchanged announcement after this many ticks, in case it was lost. */
+    public static final int REPEAT_TICKS = 50;
     /** After this many ticks without a leader, the node polls its peers. */
     static final int LEADERLESS_TICKS = 50;
 

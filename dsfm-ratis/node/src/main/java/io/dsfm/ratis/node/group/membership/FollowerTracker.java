@@ -39,6 +39,7 @@ public final class FollowerTracker {
     private volatile long slowestSyncMillis;
     private final Set<String> disconnected = new HashSet<>();
     private final Set<String> neverConnected = new HashSet<>();
+    private final Set<String> withoutSnapshotNews = new HashSet<>();
     /** The order in which followers first reported. The longest-connected follower has the warmest JVM. */
     private final Map<String, Long> arrivals = new HashMap<>();
     /** A ring of the released index at each recent tick; the oldest is at {@code nextTick}. */
@@ -67,6 +68,19 @@ public final class FollowerTracker {
         restoring = restoringNodes;
     }
 
+    public synchronized void onSnapshotNews(String node, boolean hasNews) {
+        if (hasNews) {
+            withoutSnapshotNews.remove(node);
+        } else {
+            withoutSnapshotNews.add(node);
+        }
+    }
+
+    /** Whether any of the nodes may have something to say about snapshots. Versions up to 1.2 never deny it. */
+    public synchronized boolean mayHaveSnapshotNews(Collection<String> nodes) {
+        return !withoutSnapshotNews.containsAll(nodes);
+    }
+
     /** Whether a node is paused for a snapshot, or still catching up after one. */
     public synchronized boolean isBusy(String node) {
         return busy.contains(node);
@@ -92,6 +106,7 @@ public final class FollowerTracker {
     /** Discards reports that were sent to an earlier leader. */
     public synchronized void onLeader() {
         reports.clear();
+        withoutSnapshotNews.clear();
         arrivals.clear();
         preferred = Map.of();
     }
@@ -99,6 +114,7 @@ public final class FollowerTracker {
     /** Forgets a disconnected node's progress, because it may return as a new process. */
     public synchronized void onLinkDown(String node) {
         reports.remove(node);
+        withoutSnapshotNews.remove(node);
         disks.remove(node);
         syncMillis.remove(node);
         updateSlowestSync();
