@@ -59,10 +59,14 @@ final class DemoCommand implements Callable<Integer> {
     private static final String MODEL_VARIANT = "tree";
 
     private static final long DRILL_ORDERS = 25_000;
+    /** A load that two cores can carry with two instances per node, while all JVMs are still cold. */
+    private static final long RACE_RATE = 200;
+
+    private static final long RACE_ORDERS = 2_000;
     /** With fewer orders, a drill's faults would come before any normal traffic. */
     private static final long MIN_DRILL_ORDERS = 100;
 
-    private static final String DRILLS = "--poison, --stall, --diverge, --grow or --upgrade";
+    private static final String DRILLS = "--poison, --race, --stall, --diverge, --grow or --upgrade";
 
     private static final Set<String> WITH_HISTORY = Set.of("--history", "--seed", "--keep", "--verbose");
     private static final List<String> NOT_WITH_DRILL = List.of(
@@ -84,14 +88,14 @@ final class DemoCommand implements Callable<Integer> {
             names = "--orders",
             paramLabel = "N",
             description = "Number of orders, 1 to 10000000 (default: " + DemoOptions.DEFAULT_ORDERS
-                    + "; the whole file with --flow; " + DRILL_ORDERS + " for a drill).")
+                    + "; the whole file with --flow; " + DRILL_ORDERS + " for a drill, but " + RACE_ORDERS + " with --race).")
     private @Nullable Long orders;
 
     @Option(
             names = "--rate",
             paramLabel = "R",
             defaultValue = "2500",
-            description = "Orders per second; 0 for as fast as possible (default: ${DEFAULT-VALUE}).")
+            description = "Orders per second; 0 for as fast as possible (default: ${DEFAULT-VALUE}; " + RACE_RATE + " with --race).")
     private double rate;
 
     @Option(
@@ -200,6 +204,12 @@ final class DemoCommand implements Callable<Integer> {
         private boolean isPoison;
 
         @Option(
+                names = "--race",
+                description =
+                        "Pause an instance on each node for 200 ms each second: first as the only one, and then while a second instance races it.")
+        private boolean isRace;
+
+        @Option(
                 names = "--stall",
                 description =
                         "Pause one of each node's two instances for 200 ms each second. Compare with a single instance per node, and with plain Ratis.")
@@ -239,6 +249,9 @@ final class DemoCommand implements Callable<Integer> {
             }
             if (isUpgrade) {
                 return UpgradeDrill.run(context);
+            }
+            if (isRace) {
+                return StallDrill.race(context);
             }
             return isGrow ? MembershipDrill.run(context) : StallDrill.run(context);
         }
@@ -307,11 +320,9 @@ final class DemoCommand implements Callable<Integer> {
             throw new IllegalArgumentException("invalid value: --ratis-kills=" + ratisKills
                     + ", accepted: 0 with --stay, because both groups would compete for CPU");
         }
-        // At an unlimited rate, results would wait for CPU rather than for a paused instance.
-        boolean needsRateLimit = drill != null && drill.isStall && rate == 0;
         return new DemoOptions(
-                orders == null && drill != null ? Long.valueOf(DRILL_ORDERS) : orders,
-                needsRateLimit ? DemoContext.DEFAULT_RATE : rate,
+                orders == null && drill != null ? Long.valueOf(drill.isRace ? RACE_ORDERS : DRILL_ORDERS) : orders,
+                effectiveRate(),
                 flow,
                 seed,
                 resting,
@@ -325,6 +336,15 @@ final class DemoCommand implements Callable<Integer> {
                 kind,
                 plainRatisKills(leaderKills, kind),
                 Release.parse(release));
+    }
+
+    /** At an unlimited rate, results would wait for CPU rather than for a paused instance. */
+    private double effectiveRate() {
+        boolean isGiven = spec.commandLine().getParseResult().hasMatchedOption("--rate") && rate != 0;
+        if (drill != null && drill.isRace && !isGiven) {
+            return RACE_RATE;
+        }
+        return drill != null && drill.isStall && !isGiven ? DemoContext.DEFAULT_RATE : rate;
     }
 
     private int leaderKills() {

@@ -25,12 +25,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code --stall}: pauses an instance on every node for 200 ms each second, and shows that results do not wait for the
  * paused instance if the node has a second one. For comparison, the drill also runs without pauses, with a single
- * instance, and with plain Ratis. Each {@code StallDrill} object represents one of the three DSFM runs.
+ * instance, and with plain Ratis. {@code --race} is the short form, which compares only the pair with the single instance.
+ * Each {@code StallDrill} object represents one of DSFM's runs.
  */
 final class StallDrill extends Scenario {
 
     /** The factor by which the pauses may increase the p99.9 latency. */
     private static final double MAX_SLOWDOWN = 1.5;
+
+    private static final String COMPARISON_FAILED = "a comparison run failed";
+    private static final String WARM_UP_NOTE =
+            "latency excludes the first 5 seconds (JIT warm-up), unless the run is shorter";
 
     private static final InstanceProfile STEADY = InstanceProfile.of("ladder");
     private static final InstanceProfile UNPAUSED =
@@ -63,19 +68,32 @@ final class StallDrill extends Scenario {
         this.instances = List.of(instances);
     }
 
+    static DemoReport race(DemoContext context) throws IOException, InterruptedException, CommandException {
+        Run single = measureSingle(context);
+        Run paired = measurePair(context);
+        List<String> findings = new ArrayList<>(single.report().findings());
+        if (!single.report().passed()) {
+            findings.add(COMPARISON_FAILED);
+        }
+        problem(single, paired).ifPresent(findings::add);
+        List<String> events = List.of(
+                "without the race, one instance per node: " + single.latency(),
+                "with the race, two instances per node: " + paired.latency(),
+                WARM_UP_NOTE);
+        return paired.report().with(List.of(), events, findings);
+    }
+
     static DemoReport run(DemoContext context) throws IOException, InterruptedException, CommandException {
         Run baseline =
                 new StallDrill(STEADY, UNPAUSED).measure(context, "without", "two instances per node, no pauses");
-        Run single = new StallDrill(STALLING)
-                .measure(context, "alone", "one instance per node, paused for 200 ms each second");
-        Run paired = new StallDrill(STEADY, STALLING)
-                .measure(context, "with", "two instances per node, one paused for 200 ms each second");
+        Run single = measureSingle(context);
+        Run paired = measurePair(context);
         List<String> findings = new ArrayList<>(baseline.report().findings());
         findings.addAll(single.report().findings());
         if (!baseline.report().passed() || !single.report().passed()) {
-            findings.add("a comparison run failed");
+            findings.add(COMPARISON_FAILED);
         }
-        problem(baseline, single, paired).ifPresent(findings::add);
+        problem(single, paired).or(() -> slowdown(baseline, paired)).ifPresent(findings::add);
         double slowdown = paired.p999Millis() / baseline.p999Millis();
         List<String> events = new ArrayList<>(List.of(
                 "with two instances per node, no pauses: p99.9 " + Numbers.fixed(baseline.p999Millis(), 1) + " ms",
@@ -88,13 +106,22 @@ final class StallDrill extends Scenario {
         if (findings.isEmpty() && slowdown > MAX_SLOWDOWN) {
             events.add("the slowdown comes from a busy machine, not from the pauses: latency was as high between them");
         }
-        events.add("latency excludes the first 5 seconds (JIT warm-up), unless the run is shorter");
+        events.add(WARM_UP_NOTE);
         return paired.report().with(List.of(), events, findings);
     }
 
+    private static Run measureSingle(DemoContext context) throws IOException, InterruptedException, CommandException {
+        return new StallDrill(STALLING)
+                .measure(context, "alone", "one instance per node, paused for 200 ms each second");
+    }
+
+    private static Run measurePair(DemoContext context) throws IOException, InterruptedException, CommandException {
+        return new StallDrill(STEADY, STALLING)
+                .measure(context, "with", "two instances per node, one paused for 200 ms each second");
+    }
+
     /** Returns why the runs fail to show that a second instance hides the pauses; empty if they show it. */
-    private static Optional<String> problem(Run baseline, Run single, Run paired) {
-        double limitMillis = baseline.p999Millis() * MAX_SLOWDOWN;
+    private static Optional<String> problem(Run single, Run paired) {
         if (paired.impact().paused().isEmpty()) {
             return Optional.of("too few orders were due during pauses to measure their effect; increase --orders");
         }
@@ -102,13 +129,18 @@ final class StallDrill extends Scenario {
             return Optional.of(
                     "results waited for a paused instance although another was running: " + paired.latency());
         }
-        if (paired.p999Millis() > limitMillis && paired.impact().isSlowed(Math.round(limitMillis * 1e6))) {
-            return Optional.of("pausing one of two instances made tail latency more than " + MAX_SLOWDOWN
-                    + " times as high: " + paired.latency());
-        }
         if (!single.impact().isDelayed()) {
             return Optional.of(
                     "pausing the only instance did not delay results, so the drill shows nothing: " + single.latency());
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> slowdown(Run baseline, Run paired) {
+        double limitMillis = baseline.p999Millis() * MAX_SLOWDOWN;
+        if (paired.p999Millis() > limitMillis && paired.impact().isSlowed(Math.round(limitMillis * 1e6))) {
+            return Optional.of("pausing one of two instances made tail latency more than " + MAX_SLOWDOWN
+                    + " times as high: " + paired.latency());
         }
         return Optional.empty();
     }

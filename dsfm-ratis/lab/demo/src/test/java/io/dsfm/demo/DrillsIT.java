@@ -31,6 +31,7 @@ final class DrillsIT {
     @ParameterizedTest
     @CsvSource({
         "--poison, 3000, crashed the state machines of.*one implementation survived an endless loop",
+        "--race, 7000, without the race.*with the race",
         "--stall, 7000, with one instance per node",
         "--upgrade, 2000, the group runs version 5 instead of 4"
     })
