@@ -10,6 +10,7 @@ usage() {
 usage: run.sh [SYSTEM...] [OPTION...]
        run.sh --operations [SYSTEM...] [OPTION...]
        run.sh --network [SYSTEM...] [OPTION...]
+       run.sh --race [SYSTEM...] [OPTION...]
        run.sh NAME --class-path PATH [OPTION...]
        run.sh --summary [--results FILE] | --probe
 
@@ -19,15 +20,16 @@ usage: run.sh [SYSTEM...] [OPTION...]
   --state MIB        with --operations: the size of the state (default: 256)
   --network          latency with a delay between the nodes, and a service that takes time
   --delay MICROS     with --network: the one-way delay (default: 250)
+  --race             the tail latency of a service that pauses, with and without a snapshot
   --work MICROS      the service's CPU time per request (default: 0; with --network: 200)
-  --rate N           requests per second of --operations (default: 5000) or --network (500)
-  --seconds N        the duration of each load (default: 3), or of --operations (300)
-  --loads LIST       without --operations or --network: the loads to warm up with and measure, such as closed-1,window-64,open-5000,offered-9000
+  --rate N           requests per second of --operations (default: 5000), --network (500) or --race (100)
+  --seconds N        the duration of each load (default: 3; with --race: 20), or of --operations (300)
+  --loads LIST       without --operations, --network or --race: the loads to warm up with and measure, such as closed-1,window-64,open-5000,offered-9000
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given
   --warm-up S        the warm-up in seconds, except for failover setups (default: 60)
   --repeat N         run N rounds, in each of which the systems take turns
   --failover-rate N  requests per second while the leader is killed (default: 500; quick: 100)
-  --outages LIST     how a failover setup loses its leader, once for each of its kills: kill, freeze or vanish (default: kill)
+  --outages LIST     how a failover setup loses its leader, once for each of its kills: kill, freeze, vanish, or lag for a kill while a follower is behind (default: kill)
   --kills N          leader kills per failover setup (default: 5; quick: 1)
   --wait-quiet S     before each setup, wait up to S seconds for other programs to be idle (default: 30)
   --results FILE     append the results to this file (default: target/results.jsonl next to this script)
@@ -57,14 +59,14 @@ while (($#)); do
         --setups | --results | --class-path) (($# > 1)) || fail "$1 needs a value" ;;
         --repeat | --failover-rate | --kills | --rate | --seconds | --warm-up) [[ ${2:-} =~ ^[1-9][0-9]{0,6}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999999" ;;
         --loads) [[ ${2:-}, =~ ^((closed-1|(window|open|offered)-[1-9][0-9]{0,5}),)+$ ]] || fail "invalid value: $1=${2:-}, accepted: closed-1, window-N, open-RATE or offered-RATE, separated by commas" ;;
-        --outages) [[ ${2:-}, =~ ^((kill|freeze|vanish),)+$ ]] || fail "invalid value: $1=${2:-}, accepted: kill, freeze or vanish, separated by commas" ;;
+        --outages) [[ ${2:-}, =~ ^((kill|freeze|vanish|lag),)+$ ]] || fail "invalid value: $1=${2:-}, accepted: kill, freeze, vanish or lag, separated by commas" ;;
         --state) [[ ${2:-} =~ ^[1-9][0-9]{0,3}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999" ;;
         --delay) [[ ${2:-} =~ ^([5-9][0-9]|[1-9][0-9]{2,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 50 to 9999 (microseconds)" ;;
         --work) [[ ${2:-} =~ ^(0|[1-9][0-9]{0,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999 (microseconds)" ;;
         --wait-quiet) [[ ${2:-} =~ ^[0-9]{1,7}$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999999" ;;
     esac
     case $1 in
-        --quick | --operations | --network)
+        --quick | --operations | --network | --race)
             [[ $mode == full || $mode == "${1#--}" ]] || fail "$1 cannot be combined with --$mode"
             mode=${1#--}
             ;;
@@ -91,10 +93,10 @@ while (($#)); do
     shift
 done
 [[ -z $state || $mode == operations ]] || fail "--state needs --operations"
-[[ -z $rate || $mode == operations || $mode == network ]] || fail "--rate needs --operations or --network"
+[[ -z $rate || $mode == operations || $mode == network || $mode == race ]] || fail "--rate needs --operations, --network or --race"
 [[ -z $network_option || $mode == network ]] || fail "$network_option needs --network"
 [[ -z $work || $mode == full || $mode == network ]] || fail "--work cannot be combined with --$mode"
-[[ -z $warm_up || $mode == full || $mode == network ]] || fail "--warm-up cannot be combined with --$mode"
+[[ -z $warm_up || $mode == full || $mode == network || $mode == race ]] || fail "--warm-up cannot be combined with --$mode"
 [[ -z $loads || $mode == full || $mode == quick ]] || fail "--loads cannot be combined with --$mode"
 [[ -z $outages || $mode == full || $mode == quick ]] || fail "--outages cannot be combined with --$mode"
 [[ -z $seconds || $mode != quick ]] || fail "--seconds cannot be combined with --quick"

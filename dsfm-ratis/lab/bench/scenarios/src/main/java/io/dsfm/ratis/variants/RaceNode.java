@@ -28,6 +28,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /**
@@ -39,6 +42,7 @@ final class RaceNode implements AutoCloseable {
     private static final String NODE_LOG = "node";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 50;
+    private static final Duration COLD_START = Duration.ofSeconds(5);
 
     /** The largest window. A smaller one could fill during a pause, and hold up the open loop. */
     private static final int WINDOW = 65_536;
@@ -132,9 +136,12 @@ final class RaceNode implements AutoCloseable {
         Sender sender = () -> client.submit(workload.request(random, conditions), Release.LOCAL)
                 .released();
         StrictLoad load = StrictLoad.open(conditions.perSecond(), WINDOW);
-        load.apply(sender, Duration.ofSeconds(conditions.warmUpSeconds()));
+        boolean isCold = setup.scenario() == Scenario.COLD;
+        if (!isCold) {
+            load.apply(sender, Duration.ofSeconds(conditions.warmUpSeconds()));
+        }
         long beginNanos = System.nanoTime();
-        Measurement measured = load.apply(sender, Duration.ofSeconds(conditions.seconds()));
+        Measurement measured = load.apply(sender, isCold ? COLD_START : Duration.ofSeconds(conditions.seconds()));
         long endNanos = System.nanoTime();
         requireComplete(measured);
         awaitCaughtUp(); // so that every output has been compared
@@ -146,6 +153,16 @@ final class RaceNode implements AutoCloseable {
         Figures figures = Figures.of(measured).addHistogram(measured.latencies());
         Pauses.addTo(figures, ofInstances, gcLogs.pauses(NODE_LOG, beginNanos, endNanos));
         return figures;
+    }
+
+    /** Kills the node, and waits for its instances to notice and exit. A node that stops would kill them, before they write an AOT cache. */
+    void endInstances() throws InterruptedException, ExecutionException, TimeoutException {
+        ProcessHandle process = ProcessHandle.of(node.pid()).orElseThrow();
+        List<ProcessHandle> hosts = process.children().toList();
+        process.destroyForcibly();
+        for (ProcessHandle host : hosts) {
+            host.onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
     }
 
     /** Percentiles without the requests that were not sent or not answered would flatter the setup. */

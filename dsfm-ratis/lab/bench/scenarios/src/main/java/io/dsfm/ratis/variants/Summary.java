@@ -12,21 +12,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
-import org.HdrHistogram.Histogram;
 
 /** Presents the results as tables and as a plot. */
 record Summary(Results results) {
-
-    /** The plot ends at 99.99%. */
-    private static final int NINES = 4;
-
-    private static final int POINTS_PER_NINE = 10;
 
     Table waits() {
         return new Columns<Results>()
                 .add("setup", Results::setup)
                 .add(">p50", runs -> runs.millis(Figures.P50).text())
+                .add(">p99", runs -> runs.millis(Figures.P99).text())
                 .add(">p99.9", runs -> runs.millis(Figures.P999).text())
                 .add(">longest", runs -> runs.millis(Figures.MAX).text())
                 .add(">runs", Results::size)
@@ -48,8 +42,8 @@ record Summary(Results results) {
     Table ratios() {
         Table table = new Table("pair / better instance alone", ">p50", ">p99.9", ">longest");
         for (Scenario scenario : Scenario.values()) {
-            Optional<Histogram> pair = scenario.isRace() ? merged(scenario.pair()) : Optional.empty();
-            Optional<Histogram> alone = betterAlone(scenario);
+            Optional<Results> pair = scenario.isRace() ? merged(scenario.pair()) : Optional.empty();
+            Optional<Results> alone = betterAlone(scenario);
             if (pair.isPresent() && alone.isPresent()) {
                 table.row(
                         scenario.pair().title(),
@@ -62,14 +56,14 @@ record Summary(Results results) {
     }
 
     /** The waits of all runs of the setup together, or empty if it has none. */
-    private Optional<Histogram> merged(Setup setup) {
+    private Optional<Results> merged(Setup setup) {
         Results runs = results.ofSetup(setup.title());
-        return runs.isEmpty() ? Optional.empty() : Optional.of(runs.latencies());
+        return runs.isEmpty() ? Optional.empty() : Optional.of(runs);
     }
 
     /** The waits of the instance with the lower p99.9 alone, or empty until each instance has run alone. */
-    private Optional<Histogram> betterAlone(Scenario scenario) {
-        List<Histogram> measured = scenario.singles().stream()
+    private Optional<Results> betterAlone(Scenario scenario) {
+        List<Results> measured = scenario.singles().stream()
                 .flatMap(setup -> merged(setup).stream())
                 .toList();
         if (measured.size() < scenario.singles().size()) {
@@ -78,8 +72,8 @@ record Summary(Results results) {
         return measured.stream().min(Comparator.comparingDouble(waits -> millis(waits, 99.9)));
     }
 
-    private static double millis(Histogram nanos, double percentile) {
-        return nanos.getValueAtPercentile(percentile) / 1e6;
+    private static double millis(Results runs, double percentile) {
+        return runs.latencies().getValueAtPercentile(percentile) / 1e6;
     }
 
     /** The waits by percentile under each collector, over all rounds. */
@@ -87,7 +81,7 @@ record Summary(Results results) {
         List<Series> lines = new ArrayList<>();
         addRace(lines, Scenario.PARALLEL, "Parallel", Series.ORANGE);
         addRace(lines, Scenario.G1, "G1", Series.BLUE);
-        betterAlone(Scenario.ZGC).ifPresent(waits -> lines.add(line("ZGC alone", Series.TEAL, true, waits)));
+        betterAlone(Scenario.ZGC).ifPresent(waits -> lines.add(waits.percentiles("ZGC alone", Series.TEAL, true)));
         return new Plot(
                 "Latency with a live heap of 1 GiB",
                 Axis.percentiles("percentile", Series.xs(lines)),
@@ -96,15 +90,7 @@ record Summary(Results results) {
     }
 
     private void addRace(List<Series> lines, Scenario scenario, String collector, String colour) {
-        betterAlone(scenario).ifPresent(waits -> lines.add(line(collector + " alone", colour, true, waits)));
-        merged(scenario.pair()).ifPresent(waits -> lines.add(line(collector + " pair", colour, false, waits)));
-    }
-
-    private static Series line(String name, String colour, boolean isDashed, Histogram waits) {
-        Series line = new Series(name, colour, Series.Shape.LINE, isDashed);
-        IntStream.rangeClosed(1, NINES * POINTS_PER_NINE)
-                .mapToDouble(point -> 100 - Math.pow(10, 2 - (double) point / POINTS_PER_NINE))
-                .forEach(percentile -> line.add(percentile, millis(waits, percentile)));
-        return line;
+        betterAlone(scenario).ifPresent(waits -> lines.add(waits.percentiles(collector + " alone", colour, true)));
+        merged(scenario.pair()).ifPresent(waits -> lines.add(waits.percentiles(collector + " pair", colour)));
     }
 }

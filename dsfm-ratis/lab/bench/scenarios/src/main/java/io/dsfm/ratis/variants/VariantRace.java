@@ -26,6 +26,9 @@ import picocli.CommandLine.Option;
         showDefaultValues = true)
 public final class VariantRace extends ScenarioCommand {
 
+    /** The first JDK whose AOT cache has method profiles. */
+    private static final int AOT_SINCE = 25;
+
     @Option(
             names = "--setups",
             paramLabel = "REGEX",
@@ -47,8 +50,8 @@ public final class VariantRace extends ScenarioCommand {
 
     @Option(
             names = "--node-gc",
-            defaultValue = "zgc",
-            description = "The node's own collector: zgc, or g1 as in dsfm node.")
+            defaultValue = "g1",
+            description = "The node's own collector: g1 as in dsfm node, or zgc.")
     NodeCollector nodeCollector;
 
     private VariantRace() {}
@@ -78,14 +81,18 @@ public final class VariantRace extends ScenarioCommand {
 
     @Override
     protected void run(Recorder recorder) throws Exception {
-        List<Experiment> experiments = selectedSetups().stream()
+        List<Setup> setups = selectedSetups();
+        if (rounds > 0 && setups.stream().anyMatch(setup -> setup.scenario() == Scenario.COLD)) {
+            trainAotCache();
+        }
+        List<Experiment> experiments = setups.stream()
                 .map(setup -> new Experiment(setup.title(), "race", () -> measure(setup)))
                 .toList();
         Rounds.of(rounds).record(experiments, recorder);
 
         Summary summary = new Summary(comparableResults());
         print(
-                "Milliseconds, at " + perSecond + " requests per second for " + seconds + " s, with the node on "
+                "Milliseconds, at " + perSecond + " requests per second for " + seconds + " s (cold: the first 5 s), with the node on "
                         + nodeCollector,
                 summary.waits());
         print("Garbage collection pauses (milliseconds)", summary.pauses());
@@ -98,6 +105,8 @@ public final class VariantRace extends ScenarioCommand {
 
     private List<Setup> selectedSetups() {
         List<Setup> all = Stream.of(Scenario.values())
+                .filter(scenario ->
+                        scenario != Scenario.COLD || Runtime.version().feature() >= AOT_SINCE)
                 .flatMap(scenario -> scenario.setups().stream())
                 .toList();
         List<Setup> selected = all.stream()
@@ -110,16 +119,30 @@ public final class VariantRace extends ScenarioCommand {
         return selected;
     }
 
-    /** Runs a setup on a new node. Its garbage collection logs replace those of the setup's previous run. */
+    private void trainAotCache() throws Exception {
+        try (RaceNode node = start(Scenario.training())) {
+            node.run();
+            node.endInstances();
+        }
+        if (!Files.exists(Scenario.aotCache())) {
+            throw new IOException("the training run wrote no AOT cache: file=" + Scenario.aotCache());
+        }
+    }
+
     private Figures measure(Setup setup) throws IOException, InterruptedException {
+        try (RaceNode node = start(setup)) {
+            return node.run();
+        }
+    }
+
+    /** Starts a new node. Its garbage collection logs replace those of the setup's previous run. */
+    private RaceNode start(Setup setup) throws IOException {
         out().println("starting " + setup.title());
         int round = comparableResults().ofSetup(setup.title()).size();
         Path logs = outputDirectory().resolve("logs").resolve(setup.title().replace(' ', '-'));
         FileTree.delete(logs);
         GcLogs gcLogs = new GcLogs(Files.createDirectories(logs));
         Path directory = Files.createTempDirectory(scratchDirectory(), "group");
-        try (RaceNode node = new RaceNode(setup, raceConditions(), round, directory, gcLogs)) {
-            return node.run();
-        }
+        return new RaceNode(setup, raceConditions(), round, directory, gcLogs);
     }
 }

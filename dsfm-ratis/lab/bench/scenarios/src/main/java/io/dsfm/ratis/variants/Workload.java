@@ -10,8 +10,9 @@ import java.util.stream.IntStream;
 /** An application, the inputs that create its state, and the requests that are measured. */
 sealed interface Workload {
 
-    Workload OBJECTS = new Documents(DocumentMap.APPLICATION, DocumentMap::input);
-    Workload TABLE = new Documents(DocumentTable.APPLICATION, Workload::putRequest);
+    Workload OBJECTS = new Documents(DocumentMap.APPLICATION, DocumentMap::input, false);
+    Workload TABLE = new Documents(DocumentTable.APPLICATION, Workload::putRequest, false);
+    Workload EMPTY_TABLE = new Documents(DocumentTable.APPLICATION, Workload::putRequest, true);
     Workload IDS = new Ids();
 
     String application();
@@ -36,14 +37,14 @@ sealed interface Workload {
     }
 
     /** 1 GiB of documents. Each request replaces a random one. */
-    record Documents(String application, PutEncoder put) implements Workload {
+    record Documents(String application, PutEncoder put, boolean startsEmpty) implements Workload {
 
         private static final int DOCUMENTS = 1 << 18;
         private static final int PER_INITIAL_INPUT = DocumentMap.COUNT_MAX;
 
         @Override
         public List<byte[]> initialInputs() {
-            return IntStream.range(0, DOCUMENTS / PER_INITIAL_INPUT)
+            return IntStream.range(0, startsEmpty ? 0 : DOCUMENTS / PER_INITIAL_INPUT)
                     .mapToObj(i -> put.encode(i * PER_INITIAL_INPUT, PER_INITIAL_INPUT, i))
                     .toList();
         }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.bench.driver;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dsfm.ratis.harness.report.Series;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
@@ -25,6 +27,11 @@ public record Results(List<JsonNode> turns) {
     public static final String SETUP = "setup";
     /** The field that names the load or the step. */
     public static final String MEASUREMENT = "measurement";
+
+    /** A line of percentiles ends at 99.99%. */
+    private static final int NINES = 4;
+
+    private static final int POINTS_PER_NINE = 10;
 
     /** Reads a results file. A missing file has no turns. */
     public static Results read(Path file) throws IOException {
@@ -113,5 +120,19 @@ public record Results(List<JsonNode> turns) {
         turns.forEach(turn ->
                 all.add(Figures.decodeHistogram(turn.path(Figures.HISTOGRAM).asText())));
         return all;
+    }
+
+    /** Returns the {@link #latencies} in milliseconds by percentile, as a line for a plot. */
+    public Series percentiles(String name, String colour) {
+        return percentiles(name, colour, false);
+    }
+
+    public Series percentiles(String name, String colour, boolean isDashed) {
+        Histogram nanos = latencies();
+        Series line = new Series(name, colour, Series.Shape.LINE, isDashed);
+        IntStream.rangeClosed(1, NINES * POINTS_PER_NINE)
+                .mapToDouble(point -> 100 - Math.pow(10, 2 - (double) point / POINTS_PER_NINE))
+                .forEach(percentile -> line.add(percentile, nanos.getValueAtPercentile(percentile) / 1e6));
+        return line;
     }
 }

@@ -5,13 +5,14 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated service: counts requests and hashes their bytes. Its output shows how many requests were applied, and
  * in which order.
  *
  * <p>With a large state, each request also updates a random number in a table, and hashes the previous number. A server
- * that restores a wrong table therefore ends with a different digest.
+ * that restores a wrong table therefore ends with a different digest. In the {@link Race}, it does the same with an {@link IdWindow}.
  *
  * <p>Threading: one thread applies requests. Others may read the state and write a frozen view.
  */
@@ -42,21 +43,34 @@ public final class CountingStateMachine {
     }
 
     private final PagedTable table;
+    private final @Nullable IdWindow window;
     private long count;
     private long digest;
 
     /** Creates the service with the state size that the benchmark was started with. */
     public CountingStateMachine() {
-        this(STATE_MEBIBYTES);
+        this(STATE_MEBIBYTES, Integer.getInteger(Race.TOMBSTONES_PROPERTY, 0));
     }
 
     public CountingStateMachine(int mebibytes) {
+        this(mebibytes, 0);
+    }
+
+    /** With a {@code tombstonePercent} of 0, the service has no window of ids. */
+    public CountingStateMachine(int mebibytes, int tombstonePercent) {
         table = new PagedTable(mebibytes);
+        window = tombstonePercent == 0 ? null : new IdWindow(tombstonePercent);
     }
 
     /** Consumes {@link #REQUEST_LENGTH} bytes. In network setups, it also does the {@link Work}. */
-    public synchronized byte[] apply(ByteBuffer request) {
-        if (Work.MICROS > 0 && request.getLong(request.position()) != Work.SKIP) {
+    public byte[] apply(ByteBuffer request) {
+        Lag.await(request); // outside the lock, so that the state can be read meanwhile
+        return applyNow(request);
+    }
+
+    private synchronized byte[] applyNow(ByteBuffer request) {
+        boolean hasWork = request.getLong(request.position()) != Work.SKIP;
+        if (Work.MICROS > 0 && hasWork) {
             Work.spin(Work.MICROS, System::nanoTime);
         }
         for (int i = 0; i < REQUEST_LENGTH; i += Long.BYTES) {
@@ -64,6 +78,9 @@ public final class CountingStateMachine {
         }
         table.grow();
         digest += table.update(digest);
+        if (window != null && hasWork) {
+            digest += window.add(digest);
+        }
         count++;
         return new State(count, digest).toBytes();
     }
@@ -83,12 +100,17 @@ public final class CountingStateMachine {
         count = in.readLong();
         digest = in.readLong();
         table.read(in);
+        if (window != null) {
+            byte[] ids = new byte[IdWindow.SNAPSHOT_BYTES];
+            in.readFully(ids);
+            window.restore(ids);
+        }
         log("restored", count);
     }
 
     /** Returns the current state as a view that later requests do not change. */
     public synchronized View freeze() {
-        return new View(state(), table.freeze());
+        return new View(state(), table.freeze(), window == null ? new byte[0] : window.snapshot());
     }
 
     /** Leaves evidence in the server's log. */
@@ -102,15 +124,18 @@ public final class CountingStateMachine {
     public final class View implements AutoCloseable {
         private final State state;
         private final List<byte[]> pages;
+        private final byte[] ids;
 
-        private View(State state, List<byte[]> pages) {
+        private View(State state, List<byte[]> pages, byte[] ids) {
             this.state = state;
             this.pages = pages;
+            this.ids = ids;
         }
 
         public void writeSnapshot(DataOutput out) throws IOException {
             out.write(state.toBytes());
             PagedTable.write(pages, out);
+            out.write(ids);
             log("written", state.count());
         }
 

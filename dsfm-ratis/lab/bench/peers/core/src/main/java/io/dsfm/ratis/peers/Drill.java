@@ -127,11 +127,7 @@ final class Drill {
 
     /** All nodes, the followers first. */
     List<Node> leaderLast() throws InterruptedException {
-        Node leader = leader();
-        List<Node> nodes = new ArrayList<>(servers.cluster().nodes());
-        nodes.remove(leader);
-        nodes.add(leader);
-        return nodes;
+        return servers.leaderLast(PeerBench.awaitLeader(client));
     }
 
     void snapshot() throws IOException, InterruptedException {

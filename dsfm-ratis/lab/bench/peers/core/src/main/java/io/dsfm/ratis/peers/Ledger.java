@@ -26,10 +26,16 @@ final class Ledger {
     private final LongAccumulator highestCount = new LongAccumulator(Math::max, 0);
     private volatile @Nullable Throwable lastFailure;
     private volatile boolean skipsWork;
+    private volatile int laggingNode = Lag.NO_NODE;
 
     /** Sets whether almost all following requests skip the service's {@link Work}. */
     void skipWork(boolean skips) {
         skipsWork = skips;
+    }
+
+    /** Makes one node execute the following requests late, or none for {@link Lag#NO_NODE}. */
+    void lag(int node) {
+        laggingNode = node;
     }
 
     CompletableFuture<byte[]> send(ClusterClient client) {
@@ -61,6 +67,10 @@ final class Ledger {
         }
         if (skipsWork && number % WORK_WHILE_SKIPPING != 0) {
             request.putLong(0, Work.SKIP);
+        }
+        int lagging = laggingNode;
+        if (lagging != Lag.NO_NODE) {
+            Lag.mark(request, lagging);
         }
         return request.array();
     }

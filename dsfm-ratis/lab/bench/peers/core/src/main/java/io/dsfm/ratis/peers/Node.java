@@ -42,6 +42,10 @@ public record Node(Cluster cluster, int index) {
         options.add("-Djava.io.tmpdir=" + temporaryDirectory()); // A killed process leaves its files there.
         options.add("-D" + CountingStateMachine.STATE_PROPERTY + "=" + CountingStateMachine.STATE_MEBIBYTES);
         options.add("-D" + Work.PROPERTY + "=" + Work.MICROS);
+        options.add("-D" + Lag.NODE_PROPERTY + "=" + index);
+        if (cluster.option(Setup.PAUSES, false)) {
+            options.add("-D" + Race.TOMBSTONES_PROPERTY + "=" + Race.tombstonePercent(this, 0));
+        }
         options.add(new GcLogs(cluster.sharedMemory()).jvmOption("node" + index));
         return options;
     }

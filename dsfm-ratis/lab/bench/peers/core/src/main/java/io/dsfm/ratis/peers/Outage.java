@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 enum Outage {
     /** Its process ends, so its host resets the connections. */
     KILL("kill -9 of the leader"),
+    /** The same, while one follower has a {@link Lag}. */
+    LAG("kill -9 of the leader, with one follower's execution " + Lag.BEHIND.toSeconds() + " s behind,"),
     /** Its process stops, and its host still acknowledges packets. */
     FREEZE("SIGSTOP of the leader"),
     /** Its host answers nothing, as after a power failure. It needs the {@link PrivateNetwork}. */
@@ -34,7 +36,7 @@ enum Outage {
 
     void begin(ServerCluster servers, Node leader) throws IOException, InterruptedException {
         switch (this) {
-            case KILL -> servers.kill(leader);
+            case KILL, LAG -> servers.kill(leader);
             case FREEZE -> servers.suspend(leader);
             case VANISH -> PrivateNetwork.unplug(leader.index());
         }
@@ -42,7 +44,7 @@ enum Outage {
 
     /** Leaves the node ready for a start. */
     void end(ServerCluster servers, Node leader) throws IOException, InterruptedException {
-        if (this != KILL) {
+        if (this == FREEZE || this == VANISH) {
             servers.kill(leader);
         }
         if (this == VANISH) {

@@ -45,6 +45,8 @@ public final class PeerBench {
     private final Duration loadTime;
     private final Recorder recorder;
     private final Ledger ledger = new Ledger();
+    /** How often a follower has been made to lag. */
+    private int lags;
 
     private PeerBench(SystemUnderTest system, Setup setup, String mode, Path results, String run) {
         this.system = system;
@@ -76,7 +78,7 @@ public final class PeerBench {
     /**
      * Runs the benchmark. Arguments: system, run id, results file, log directory, mode, seconds to wait for a quiet
      * machine, and a regular expression that selects setups (may be empty). The mode is {@code quick}, {@code full},
-     * {@code operations} or {@code network}.
+     * {@code operations}, {@code network} or {@code race}.
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         SystemUnderTest system = SystemUnderTest.named(args[0]);
@@ -123,6 +125,7 @@ public final class PeerBench {
             case FAILOVER -> Work.MICROS == 0 && (mode.equals("quick") || mode.equals("full"));
             case OPERATIONS -> mode.equals("operations");
             case NETWORK -> mode.equals("network");
+            case RACE -> mode.equals("race");
         };
     }
 
@@ -150,6 +153,7 @@ public final class PeerBench {
                     measureAllocation(generator, servers.pid(awaitLeader(client)));
                 }
                 case NETWORK -> problems.addAll(measureNetwork(generator, Objects.requireNonNull(line)));
+                case RACE -> new Race(generator, ledger, this::record).run(servers, warmUp, awaitLeader(client));
                 case FAILOVER -> {
                     generator.closedLoop(64, Duration.ofSeconds(isQuick ? 2 : 10));
                     measureFailovers(servers, client, sender);
@@ -314,6 +318,10 @@ public final class PeerBench {
 
     private void measureFailover(Outage outage, ServerCluster servers, Node leader, FailoverLoad load)
             throws Exception {
+        Figures figures = new Figures();
+        if (outage == Outage.LAG) {
+            figures.add("behindMillis", letFollowerLag(servers, leader));
+        }
         long unknownBefore = ledger.unknown();
         Duration failover = load.timeFailover(() -> outage.begin(servers, leader), LEADER_TIMEOUT);
         TimeUnit.SECONDS.sleep(1);
@@ -325,10 +333,19 @@ public final class PeerBench {
         servers.awaitCount(leader, () -> acknowledged);
         record(
                 outage.prefix() + FAILOVER_RATE,
-                new Figures()
-                        .add("failoverMillis", failover.toNanos() / 1e6)
+                figures.add("failoverMillis", failover.toNanos() / 1e6)
                         .add("unknownOutcomes", ledger.unknown() - unknownBefore)
                         .add("rejoinMillis", (System.nanoTime() - restartNanos) / 1e6));
+    }
+
+    /** Returns how far behind the follower is, in milliseconds. The followers take turns, since a system may prefer one as its leader. */
+    private double letFollowerLag(ServerCluster servers, Node leader) throws IOException, InterruptedException {
+        Node follower = servers.leaderLast(leader.index()).get(lags++ % 2);
+        ledger.lag(follower.index());
+        TimeUnit.MILLISECONDS.sleep(Lag.BEHIND.plusSeconds(1).toMillis());
+        long behind = ledger.highestCount() - servers.count(follower);
+        ledger.lag(Lag.NO_NODE);
+        return behind * 1e3 / FAILOVER_RATE;
     }
 
     private void record(String measurement, Figures figures) throws IOException {

@@ -87,6 +87,13 @@ final class ServerCluster implements AutoCloseable {
         return cluster;
     }
 
+    /** All nodes, the followers first. */
+    List<Node> leaderLast(int leader) {
+        List<Node> nodes = new ArrayList<>(cluster.nodes());
+        nodes.add(nodes.remove(leader));
+        return nodes;
+    }
+
     long pid(int node) {
         return servers.get(node).process().pid();
     }
@@ -121,13 +128,18 @@ final class ServerCluster implements AutoCloseable {
         operator.snapshot(running);
     }
 
+    /** The number of requests that the node has applied. */
+    long count(Node node) throws IOException, InterruptedException {
+        return operator.count(node, servers.get(node.index()));
+    }
+
     /** Waits until the node has applied as many requests as {@code count} returned one poll earlier. */
     void awaitCount(Node node, LongSupplier count) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + Operator.TIMEOUT.toNanos();
         while (true) {
             long expected = count.getAsLong();
             Thread.sleep(POLL_MILLIS);
-            long applied = operator.count(node, servers.get(node.index()));
+            long applied = count(node);
             if (applied >= expected) {
                 return;
             }

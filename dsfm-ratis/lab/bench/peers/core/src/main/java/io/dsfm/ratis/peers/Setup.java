@@ -21,6 +21,9 @@ public record Setup(
         Map<String, String> options,
         @Nullable Durability promise) {
 
+    /** The option that gives the service its {@link IdWindow}. */
+    static final String PAUSES = "pauses";
+
     public enum Kind {
         /** Latency and throughput. */
         LOAD,
@@ -29,7 +32,9 @@ public record Setup(
         /** The waits during the scenario that all systems share. Runs with {@code --operations}. */
         OPERATIONS,
         /** Latency with a delay between the nodes, and a service that takes time. Runs with {@code --network}. */
-        NETWORK
+        NETWORK,
+        /** The tail latency of a service that pauses. Runs with {@code --race}. */
+        RACE
     }
 
     /** The groups in which the setups of different systems are compared. */
@@ -72,6 +77,12 @@ public record Setup(
     public static Setup network(String name, Durability durability, Map<String, String> options) {
         Map<String, String> all = merge(options, Map.of(PrivateNetwork.OPTION, "true"));
         return new Setup(name, Kind.NETWORK, Extent.FULL, durability.title(), all, null);
+    }
+
+    /** The system must reply only once a majority has the request on disk. */
+    public static Setup race(String name, Map<String, String> options) {
+        return new Setup(
+                name, Kind.RACE, Extent.FULL, Durability.DISK.title(), merge(options, Map.of(PAUSES, "true")), null);
     }
 
     public Setup in(Extent otherExtent) {

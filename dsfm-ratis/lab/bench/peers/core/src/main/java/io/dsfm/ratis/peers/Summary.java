@@ -3,6 +3,7 @@ package io.dsfm.ratis.peers;
 import io.dsfm.ratis.bench.driver.Figures;
 import io.dsfm.ratis.bench.driver.Results;
 import io.dsfm.ratis.harness.report.Columns;
+import io.dsfm.ratis.harness.report.Plot;
 import io.dsfm.ratis.harness.report.Table;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,15 +34,20 @@ public final class Summary {
             System.exit(1);
         }
         Results selected = args.length == 1
-                ? all.where(turn -> Set.of("full", "operations", "network")
+                ? all.where(turn -> Set.of("full", "operations", "network", "race")
                         .contains(turn.path("mode").asText()))
                 : all.where("run", args[1]);
         System.out.print(of(selected));
         if (!selected.where(turn -> turn.has(OfferedLoad.IN_TIME)).isEmpty()) {
-            Path plot = Path.of(args[0]).resolveSibling("overload.svg");
-            System.out.println("\nplot: "
-                    + Files.writeString(plot, OfferedLoad.plot(selected).svg()));
+            write(OfferedLoad.plot(selected), Path.of(args[0]).resolveSibling("overload.svg"));
         }
+        if (!Race.of(selected).isEmpty()) {
+            write(Race.plot(Race.of(selected)), Path.of(args[0]).resolveSibling("race.svg"));
+        }
+    }
+
+    private static void write(Plot plot, Path file) throws IOException {
+        System.out.println("\nplot: " + Files.writeString(file, plot.svg()));
     }
 
     /** Returns all tables that have a row. */
@@ -50,6 +56,7 @@ public final class Summary {
                 new Summary(results.where(turn -> !turn.path("mode").asText().equals("network")));
         summary.addLoads();
         summary.addOfferedLoads();
+        summary.addRace();
         summary.addFailovers();
         summary.addOperations();
         summary.addEvents();
@@ -116,6 +123,17 @@ public final class Summary {
                 .add(">max", runs -> median(runs, Figures.MAX))
                 .add(">CPU us/request", runs -> median(runs, CPU))
                 .add(">runs", Results::size);
+    }
+
+    private void addRace() {
+        Columns<Results> columns = columns()
+                .add(">p50", runs -> runs.millis(Figures.P50).text())
+                .add(">p99", runs -> runs.millis(Figures.P99).text())
+                .add(">p99.9", runs -> runs.millis(Figures.P999).text())
+                .add(">max", runs -> runs.millis(Figures.MAX).text())
+                .add(">runs", Results::size);
+        add("A service that pauses (milliseconds from the due time)", columns.table(bySetup(results.of(Race.STEADY))));
+        add("The same, while every node takes a snapshot", columns.table(bySetup(results.of(Race.SNAPSHOT))));
     }
 
     private void addFailovers() {

@@ -92,6 +92,8 @@ public final class AeronSystem implements SystemUnderTest {
                 Setup.network("sync level 2, backoff", Durability.DISK, FSYNC).in(Extent.ON_REQUEST),
                 Setup.network("sync level 0, yield", Durability.MEMORY, YIELD),
                 Setup.network("sync level 0, backoff", Durability.MEMORY, Map.of()),
+                Setup.race("sync level 1", FDATASYNC),
+                Setup.race("sync level 1, yield", Setup.merge(YIELD, FDATASYNC)).in(Extent.ON_REQUEST),
                 Setup.failover("heartbeat timeout 10 s (default)", "page cache (default)", Map.of()),
                 Setup.failover("heartbeat timeout 200 ms", "page cache (default)", TUNED_ELECTION)
                         .in(Extent.QUICK),

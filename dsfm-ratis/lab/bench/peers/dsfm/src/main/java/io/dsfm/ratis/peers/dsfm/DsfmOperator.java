@@ -8,6 +8,7 @@ import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.CountingStateMachine.State;
 import io.dsfm.ratis.peers.Node;
 import io.dsfm.ratis.peers.Operator;
+import io.dsfm.ratis.peers.Race;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.support.process.SupervisedProcess;
 import java.io.IOException;
@@ -58,13 +59,14 @@ final class DsfmOperator implements Operator {
     }
 
     private String config(Node node) {
-
+        String variants = cluster.option(DsfmSystem.VARIANTS, "")
+                .formatted(Race.tombstonePercent(node, 0), Race.tombstonePercent(node, 1));
         List<String> lines = new ArrayList<>(List.of(
                 "group: " + DsfmSystem.GROUP,
                 "node: " + DsfmSystem.id(node),
                 "data-directory: data",
                 "application: " + cluster.option(DsfmSystem.APPLICATION, CounterProvider.APPLICATION),
-                "variants: [" + cluster.option(DsfmSystem.VARIANTS, "") + "]",
+                "variants: [" + variants + "]",
                 "release: " + cluster.option(DsfmSystem.RELEASE, ""),
                 cluster.option(DsfmSystem.MORE_SETTINGS, ""),
                 "members:"));

@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.ClusterClient;
+import io.dsfm.ratis.peers.Lag;
 import io.dsfm.ratis.peers.Node;
 import io.dsfm.ratis.peers.Operator;
 import io.dsfm.ratis.peers.Setup;
@@ -21,7 +22,7 @@ import java.util.Map;
  * DSFM with default settings, run by {@code dsfm node}, and used through the standard client.
  *
  * <p>Options: {@code release}, {@code application} and {@code variants}, as in a node's configuration; {@code settings},
- * one more line for that file.
+ * one more line for that file. In {@code variants}, each {@code %d} stands for an instance's share of tombstones.
  */
 public final class DsfmSystem implements SystemUnderTest {
 
@@ -35,6 +36,11 @@ public final class DsfmSystem implements SystemUnderTest {
     private static final int CLIENT_PORT = 1;
     private static final List<String> COUNTERS = List.of("words", "powers", "shifts");
     private static final int DEFAULT_INSTANCES = 2;
+
+    private static final String TUNED_TABLE =
+            "{variant: " + TableProvider.VARIANT + ", settings: {" + TableProvider.TOMBSTONES + ": '%d'}}";
+    private static final Map<String, String> PAIR =
+            Map.of(VARIANTS, TUNED_TABLE + ", " + TUNED_TABLE, MORE_SETTINGS, "stagger: on");
 
     @Override
     public String name() {
@@ -52,6 +58,14 @@ public final class DsfmSystem implements SystemUnderTest {
             }
             return setups;
         }
+        if (Lag.isSelected()) { // nor can they lag
+            for (Release level : Release.values()) {
+                setups.add(Setup.failover("failover, " + title(level, 1), durability(level), table(level)));
+            }
+            return setups;
+        }
+        setups.add(Setup.race("1 instance", table(Release.COMMITTED)));
+        setups.add(Setup.race("2 racing instances", Setup.merge(table(Release.COMMITTED), PAIR)));
         for (Release level : Release.values()) {
             for (int instances = 1; instances <= COUNTERS.size(); instances++) {
                 Setup setup = Setup.load(title(level, instances), durability(level), counters(level, instances))

@@ -13,12 +13,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Map;
 
 /** The {@link CountingStateMachine} as a DSFM application without any optional capability, for setups with a large state. */
 public final class TableProvider implements StateMachineProvider {
 
     static final String APPLICATION = "bench-table";
     static final String VARIANT = "plain";
+    /** The setting that gives an instance its own share of tombstones, in place of the server's. */
+    static final String TOMBSTONES = "tombstone-percent";
 
     /** For {@link java.util.ServiceLoader}. */
     public TableProvider() {}
@@ -30,7 +33,13 @@ public final class TableProvider implements StateMachineProvider {
 
     @Override
     public StateMachine create() {
-        return new Machine();
+        return new Machine(new CountingStateMachine());
+    }
+
+    @Override
+    public StateMachine create(Map<String, String> settings) {
+        String percent = settings.get(TOMBSTONES);
+        return percent == null ? create() : new Machine(new CountingStateMachine(0, Integer.parseInt(percent)));
     }
 
     @Override
@@ -43,8 +52,7 @@ public final class TableProvider implements StateMachineProvider {
         return 1;
     }
 
-    private static final class Machine implements StateMachine {
-        private final CountingStateMachine counter = new CountingStateMachine();
+    private record Machine(CountingStateMachine counter) implements StateMachine {
 
         @Override
         public void execute(InputContext context, ByteBuffer input, Outputs outputs) {

@@ -82,6 +82,7 @@ public final class JGroupsSystem implements SystemUnderTest {
                 Setup.network("file log, fsync, TCP_NODELAY", Durability.DISK, Setup.merge(FSYNC, NO_DELAY)),
                 Setup.network("file log", Durability.MEMORY, Map.of()),
                 Setup.network("file log, TCP_NODELAY", Durability.MEMORY, NO_DELAY),
+                Setup.race("fsync", Setup.merge(Setup.merge(FSYNC, NO_DELAY), LARGE_STATE)),
                 Setup.failover("verify suspect 1000 ms (default)", "page cache (default)", RESEND),
                 Setup.failover(
                                 "verify suspect 150 ms, heartbeat timeout 300 ms",
