@@ -81,6 +81,9 @@ public final class HostCommand {
         Path home = java == null ? Path.of(System.getProperty("java.home")) : java;
         List<String> command = new ArrayList<>();
         command.add(ProcessOptions.program(home).toString());
+        if (Stagger.inherits(options)) {
+            command.addAll(InheritedOptions.forCommandLine());
+        }
         command.addAll(JvmFlags.required(version(java)));
         command.addAll(JvmFlags.ofApplication());
         command.add(EXIT_ON_OOM);

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.application.host.HostCommand;
+import io.dsfm.ratis.application.host.InheritedOptions;
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.BuildIdentity;
 import io.dsfm.ratis.application.jar.VariantJar;
@@ -16,7 +17,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +25,6 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -45,14 +44,6 @@ final class CheckProcess {
     private static final long HEAP_BYTES_MIN = 48L << 20;
     private static final long WATCH_MILLIS = 200;
     private static final long TIMEOUT_NANOS = TimeUnit.HOURS.toNanos(1);
-
-    /** The JVM options that the application may rely on. */
-    private static final Pattern INHERITED =
-            Pattern.compile("(-D|--add-|--enable-|-Xss|-XX:MaxDirectMemorySize).*", Pattern.DOTALL);
-
-    /** The properties among them that would make the child take the node's ports or log files. */
-    private static final Pattern EXCLUSIVE =
-            Pattern.compile("-D(com\\.sun\\.management|logback|log4j|java\\.util\\.logging).*");
 
     private final SnapshotStore store;
     private final NodeConfig config;
@@ -122,10 +113,7 @@ final class CheckProcess {
     }
 
     private static String inherited(@Nullable ProcessOptions own) {
-        List<String> all = own == null ? ManagementFactory.getRuntimeMXBean().getInputArguments() : own.options();
-        return all.stream()
-                .filter(INHERITED.asMatchPredicate())
-                .filter(EXCLUSIVE.asMatchPredicate().negate())
+        return InheritedOptions.ofInstance(own).stream()
                 .map(CheckProcess::quoted)
                 .collect(Collectors.joining(" "));
     }

@@ -2,6 +2,8 @@ package io.dsfm.ratis.application.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.config.ProcessOptions;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,24 @@ final class StaggerTest {
     void anInstanceGetsTheNodesHeapIfThePairFits() {
         assertThat(new Stagger(2, 2).flags(List.of(), 4, 16 * GIB, 64 * GIB)).contains("-Xmx16384m");
         assertThat(new Stagger(2, 2).flags(List.of(), 4, 8 * GIB, 10 * GIB)).contains("-Xmx3072m");
+        assertThat(new Stagger(2, 2).flags(List.of(), 4, GIB / 2, 3 * GIB / 2)).contains("-Xmx256m");
+    }
+
+    @Test
+    void keepsACollectorThatIsGiven() {
+        assertThat(new Stagger(1, 2).flags(List.of("-XX:+UseParallelGC"), 4, GIB, 64 * GIB))
+                .doesNotContain("-XX:+UseG1GC");
+    }
+
+    @Test
+    void onlyAStaggeredInstanceGetsTheNodesOptions() throws IOException {
+        List<String> ofNode = InheritedOptions.forCommandLine();
+        assertThat(ofNode).as("the options of this test's JVM").anyMatch(option -> option.startsWith("-D"));
+
+        assertThat(HostCommand.of(ProcessOptions.of("-Ddsfm.stagger=1/2"), false))
+                .containsAll(ofNode);
+        assertThat(HostCommand.of(ProcessOptions.DEFAULT, false).containsAll(ofNode))
+                .isFalse();
     }
 
     @ParameterizedTest
