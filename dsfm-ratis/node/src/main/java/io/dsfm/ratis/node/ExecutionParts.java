@@ -27,6 +27,7 @@ import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -81,16 +82,26 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
                         ReleasePolicy.parse(config.arbiter().policy())),
                 release::decidedPosition,
                 release::onFarBehind);
-        boolean hasSpareInstance = instances.size() > leadLimit.needed();
-        digests.mayTakeTurnsWhile(() -> hasSpareInstance
-                && instances.stream().allMatch(Instance::isTrusted)
-                && stored.members().voters().size() > 1);
         boolean isCommitted = rules.level() == ReleaseLevel.COMMITTED;
         FlushDelay flushes =
                 isCommitted ? FlushDelay.NONE : new FlushDelay(config.timeouts().flushPause());
         Execution execution =
                 new Execution(instances, feed, release, queries, alarm, stream, leadLimit, flushes, isCommitted);
         return new ExecutionParts(execution, rules, lease, digests);
+    }
+
+    /**
+     * Lets the instances take slow digests in turns, while one of them can be spared and {@code hasOtherVoters} holds. An instance that
+     * fell behind by {@code limits.queued-inputs} would be quarantined, and lose its vote.
+     */
+    void allowDigestTurns(NodeConfig config, BooleanSupplier hasOtherVoters) {
+        List<Instance> instances = execution.instances();
+        int needed = ReleasePolicy.instancesNeeded(
+                ReleasePolicy.parse(config.arbiter().policy()));
+        digests.limitTurns(() -> {
+            boolean hasSpare = instances.size() > needed && instances.stream().allMatch(Instance::isTrusted);
+            return hasSpare && hasOtherVoters.getAsBoolean() ? config.limits().queuedInputs() / 2 : 0;
+        });
     }
 
     private static ReleaseRules releaseRules(NodeConfig config, Members members, LeaderLease lease) {

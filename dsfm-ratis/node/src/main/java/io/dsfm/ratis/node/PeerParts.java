@@ -40,6 +40,7 @@ import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.Termination;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -146,6 +147,7 @@ final class PeerParts {
         execution.release().fallbacks().connect(fallbacks);
         queries = new QueryProtocol(node, members, network, log, execution);
         execution.queries().agreement().connect(queries);
+        executing.allowDigestTurns(config, () -> reachesAllVoters(node, members.voters(), network));
         heaps = new NodeHeaps(execution.instances());
         roomNotices = new RoomProtocol(node, members, network, heaps, disk, log::isLeader);
 
@@ -153,6 +155,11 @@ final class PeerParts {
         if (join.isParticipating()) {
             appendGate.open();
         }
+    }
+
+    /** Without another voter, or while one is down, a majority of digests needs all of this node's. */
+    private static boolean reachesAllVoters(String self, List<String> voters, PeerNetwork network) {
+        return voters.size() > 1 && voters.stream().allMatch(voter -> voter.equals(self) || network.isConnected(voter));
     }
 
     boolean isFitToLead() {

@@ -10,6 +10,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Dispute;
 import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.node.group.membership.FollowerTracker;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -44,17 +45,9 @@ final class HiddenPausesTest {
 
     @Test
     void aSlowDigestPausesOnlyOneOfTheLeadersInstances() throws Exception {
-        var providers = Stream.of("n1", "n2", "n3").map(this::withSlowDigest).toList();
-        try (TestGroup group = new TestGroup(directory, "n1+n1", "n2+n2", "n3+n3")
-                        .with(new StateMachineCatalog(providers))
-                        .with(new Arbitration("earliest", Dispute.HALT, Duration.ofMinutes(5), DIGEST_INTERVAL))
-                        .start();
+        try (TestGroup group = startPairs();
                 GroupClient client = group.client()) {
-            String leader = group.awaitLeader();
-            client.submit(input("first")).get();
-            for (Instance instance : instances(group, leader)) {
-                instance.execute(replica -> replica.digest() + replica.digest()).get(); // two make it count as slow
-            }
+            String leader = awaitSlowLeader(group, client);
 
             heldNode = leader;
             try {
@@ -70,6 +63,49 @@ final class HiddenPausesTest {
                 heldNode = "";
             }
         }
+    }
+
+    /** Three digests of six would be no majority, and the log would record none. */
+    @Test
+    void bothInstancesTakeASlowDigestWhileAVoterIsDown() throws Exception {
+        try (TestGroup group = startPairs();
+                GroupClient client = group.client()) {
+            String leader = awaitSlowLeader(group, client);
+            String follower = group.othersThan(leader).get(0);
+            group.stop(follower);
+            FollowerTracker followers =
+                    group.node(leader).parts().group().leadership().followers();
+            eventually("the leader has noticed", () -> "it is not connected".equals(followers.whyNot(follower)));
+
+            heldNode = leader;
+            try {
+                eventually("both are in the digest", () -> {
+                    var unused = client.submit(input("until a digest is due"));
+                    return held.size() == 2;
+                });
+            } finally {
+                heldNode = "";
+            }
+        }
+    }
+
+    private TestGroup startPairs() throws Exception {
+        var providers = Stream.of("n1", "n2", "n3").map(this::withSlowDigest).toList();
+        return new TestGroup(directory, "n1+n1", "n2+n2", "n3+n3")
+                .with(new StateMachineCatalog(providers))
+                .with(new Arbitration("earliest", Dispute.HALT, Duration.ofMinutes(5), DIGEST_INTERVAL))
+                .start();
+    }
+
+    /** Returns the leader, once it has both followers and knows that its digests are slow. */
+    private static String awaitSlowLeader(TestGroup group, GroupClient client) throws Exception {
+        String leader = group.awaitLeader();
+        client.submit(input("first")).get();
+        group.awaitCaughtUp();
+        for (Instance instance : instances(group, leader)) {
+            instance.execute(replica -> replica.digest() + replica.digest()).get(); // it takes two in a row
+        }
+        return leader;
     }
 
     @Test

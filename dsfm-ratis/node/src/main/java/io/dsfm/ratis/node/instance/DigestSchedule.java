@@ -32,6 +32,9 @@ public final class DigestSchedule {
     private static final int LEADER_COST_FACTOR = 8;
     private static final int CHANGES_MAX = 4_096;
 
+    /** Instead of one turn in this many, all take the digest. The other voters may have skipped every sequence of an instance's turns. */
+    private static final int JOINT_EVERY = 16;
+
     // Who takes a digest, unless it is the instance with one ordinal.
     private static final int NOBODY = -1;
     private static final int EVERYBODY = -2;
@@ -43,13 +46,18 @@ public final class DigestSchedule {
     private final TreeMap<Long, Integer> changes = new TreeMap<>();
 
     private volatile BooleanSupplier isLeader = () -> false;
-    private volatile BooleanSupplier mayTakeTurns = () -> false;
+    private volatile LongSupplier turnInputsMax = () -> 0;
+    private long turns;
     private int lastTurn;
     /** Whether the instance with the last turn has yet to finish its digest. Until then, its budget does not show the cost. */
     private boolean isTurnOpen;
 
     private long decidedThrough;
     private long skipped;
+
+    // The last digest that was not skipped.
+    private long takenSequence;
+    private long takenNanos;
 
     /** The digests that the budget has refused since the last one was taken. */
     private long refused;
@@ -73,6 +81,7 @@ public final class DigestSchedule {
     public DigestSchedule(int instances, LongSupplier nanoClock, Listener listener) {
         this.nanoClock = nanoClock;
         this.listener = listener;
+        takenNanos = nanoClock.getAsLong();
         IntStream.range(0, instances).forEach(ordinal -> costs.add(new Cost(nanoClock.getAsLong())));
     }
 
@@ -80,9 +89,9 @@ public final class DigestSchedule {
         isLeader = condition;
     }
 
-    /** Sets when all instances are trusted, results need fewer, and there are other voters with which to compare a single digest. */
-    public void mayTakeTurnsWhile(BooleanSupplier condition) {
-        mayTakeTurns = condition;
+    /** Sets how many inputs one instance may fall behind during its turn; 0 while all must take each digest. */
+    public void limitTurns(LongSupplier inputsMax) {
+        turnInputsMax = inputsMax;
     }
 
     /** Returns the schedule as one instance's replicas see it. */
@@ -121,7 +130,11 @@ public final class DigestSchedule {
         if (sequence <= decidedThrough) {
             return before;
         }
-        int taker = tryTake(sequence / (sequence - decidedThrough)) ? nextTaker() : NOBODY;
+        int taker = tryTake(sequence / (sequence - decidedThrough)) ? nextTaker(sequence) : NOBODY;
+        if (taker != NOBODY) {
+            takenSequence = sequence;
+            takenNanos = nanoClock.getAsLong();
+        }
         decidedThrough = sequence;
         if (taker != before) {
             changes.put(sequence, taker);
@@ -133,19 +146,29 @@ public final class DigestSchedule {
         return taker;
     }
 
-    private int nextTaker() {
+    private int nextTaker(long sequence) {
         // One quick instance is enough to supply the results.
         boolean delaysResults = isLeader.getAsBoolean() && costs.stream().allMatch(cost -> cost.isSlow);
-        if (!delaysResults || !mayTakeTurns.getAsBoolean()) {
+        if (!delaysResults || inputsDuringDigest(sequence) >= turnInputsMax.getAsLong()) {
             isTurnOpen = false;
             return EVERYBODY;
         }
         if (isTurnOpen) {
             return NOBODY;
         }
-        isTurnOpen = true;
+        if (++turns % JOINT_EVERY == 0) {
+            return EVERYBODY;
+        }
         lastTurn = (lastTurn + 1) % costs.size();
+        isTurnOpen = true;
         return lastTurn;
+    }
+
+    /** Estimates how many inputs arrive during the slowest instance's digest, from the rate since the last one. */
+    private double inputsDuringDigest(long sequence) {
+        long costNanos = costs.stream().mapToLong(cost -> cost.lastNanos).max().orElseThrow();
+        long elapsedNanos = Math.max(costNanos, nanoClock.getAsLong() - takenNanos);
+        return (double) (sequence - takenSequence) * costNanos / elapsedNanos;
     }
 
     /** After skipping, waits for a round multiple of the interval, so that nodes with different costs have digests in common. */

@@ -90,10 +90,10 @@ final class DigestScheduleTest {
     }
 
     /** Returns a leader's schedule for two instances whose digests are known to be slow, and are due again. */
-    private DigestSchedule slowPair(boolean mayTakeTurns) {
+    private DigestSchedule slowPair(long inputsMax) {
         DigestSchedule schedule = schedule(2);
         schedule.leadsWhile(() -> true);
-        schedule.mayTakeTurnsWhile(() -> mayTakeTurns);
+        schedule.limitTurns(() -> inputsMax);
         digest(schedule.of(0), 600 * MILLI);
         digest(schedule.of(1), 600 * MILLI);
         nowNanos += 100_000 * MILLI;
@@ -106,7 +106,7 @@ final class DigestScheduleTest {
 
     @Test
     void aLeadersInstancesTakeSlowDigestsInTurnsThatNeverOverlap() {
-        DigestSchedule schedule = slowPair(true);
+        DigestSchedule schedule = slowPair(30_000);
         assertThat(dueAt(schedule, 1_000)).containsExactly(false, true);
         assertThat(dueAt(schedule, 2_000)).as("the digest has not ended").containsExactly(false, false);
 
@@ -119,12 +119,34 @@ final class DigestScheduleTest {
 
     @Test
     void withoutASpareInstanceOrOtherVotersAllTakeASlowDigest() {
-        assertThat(dueAt(slowPair(false), 1_000)).containsExactly(true, true);
+        assertThat(dueAt(slowPair(0), 1_000)).containsExactly(true, true);
+    }
+
+    @Test
+    void allTakeADigestDuringWhichOneWouldFallTooFarBehind() {
+        assertThat(dueAt(slowPair(30_000), 10_000_000)).containsExactly(true, true);
+    }
+
+    @Test
+    void instancesThatTakeTurnsAreStillComparedWithEachOther() {
+        DigestSchedule leader = slowPair(30_000);
+        List<Long> joint = new ArrayList<>();
+
+        for (long sequence = 1_000; sequence <= 32_000; sequence += 1_000) {
+            List<Boolean> due = dueAt(leader, sequence);
+            digest(leader.of(due.indexOf(true)), 600 * MILLI);
+            nowNanos += 100_000 * MILLI;
+            if (!due.contains(false)) {
+                joint.add(sequence);
+            }
+        }
+
+        assertThat(joint).containsExactly(16_000L, 32_000L);
     }
 
     @Test
     void allOfAFollowersInstancesTakeASlowDigest() {
-        DigestSchedule schedule = slowPair(true);
+        DigestSchedule schedule = slowPair(30_000);
         schedule.leadsWhile(() -> false);
 
         assertThat(dueAt(schedule, 1_000)).containsExactly(true, true);
