@@ -88,14 +88,16 @@ final class DemoCommand implements Callable<Integer> {
             names = "--orders",
             paramLabel = "N",
             description = "Number of orders, 1 to 10000000 (default: " + DemoOptions.DEFAULT_ORDERS
-                    + "; the whole file with --flow; " + DRILL_ORDERS + " for a drill, but " + RACE_ORDERS + " with --race).")
+                    + "; the whole file with --flow; " + DRILL_ORDERS + " for a drill, but " + RACE_ORDERS
+                    + " with --race).")
     private @Nullable Long orders;
 
     @Option(
             names = "--rate",
             paramLabel = "R",
             defaultValue = "2500",
-            description = "Orders per second; 0 for as fast as possible (default: ${DEFAULT-VALUE}; " + RACE_RATE + " with --race).")
+            description = "Orders per second; 0 for as fast as possible (default: ${DEFAULT-VALUE}; " + RACE_RATE
+                    + " with --race).")
     private double rate;
 
     @Option(

@@ -92,8 +92,8 @@ public final class VariantRace extends ScenarioCommand {
 
         Summary summary = new Summary(comparableResults());
         print(
-                "Milliseconds, at " + perSecond + " requests per second for " + seconds + " s (cold: the first 5 s), with the node on "
-                        + nodeCollector,
+                "Milliseconds, at " + perSecond + " requests per second for " + seconds
+                        + " s (cold: the first 5 s), with the node on " + nodeCollector,
                 summary.waits());
         print("Garbage collection pauses (milliseconds)", summary.pauses());
         print("All rounds together", summary.ratios());
