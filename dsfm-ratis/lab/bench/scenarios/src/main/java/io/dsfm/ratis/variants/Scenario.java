@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 @SuppressWarnings("ImmutableEnumChecker") // the fields are immutable records, which the checker cannot tell
 enum Scenario {
-    PARALLEL(Workload.OBJECTS, staggered("-XX:+UseParallelGC", "-Xms1280m", "-Xmx1280m", "-Ddsfm.heap-limit=off")),
+    PARALLEL(Workload.OBJECTS, staggered("-XX:+UseParallelGC", "-Xms1320m", "-Xmx1320m", "-Ddsfm.heap-limit=off")),
     G1(Workload.OBJECTS, staggered("-XX:+UseG1GC", "-Xms2g", "-Xmx2g")),
     /** The alternative to a race. Without the interval, a short run might include no collection of the old generation. */
     ZGC(Workload.OBJECTS, objects("alone", "-XX:+UseZGC", "-Xms2g", "-Xmx2g", "-XX:ZCollectionInterval=10")),
