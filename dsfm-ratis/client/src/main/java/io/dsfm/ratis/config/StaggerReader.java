@@ -32,7 +32,10 @@ final class StaggerReader {
         if (full.size() == 1) {
             InstanceProfile single = full.get(0);
             if (!single.settings().isEmpty()) { // a setting may name a file, which two instances must not share
-                root.reject(KEY, "on", "off, unless the variant with 'settings' is listed twice, each with its own");
+                root.reject(
+                        KEY,
+                        "on",
+                        "off, unless the variant with 'settings' is listed twice, with values that both can use");
             }
             instances.add(instances.indexOf(single) + 1, single);
         }

@@ -19,7 +19,8 @@ record Stagger(int number, int count) {
     private static final Logger LOG = LoggerFactory.getLogger(Stagger.class);
 
     private static final Pattern OPTION = Pattern.compile(Pattern.quote(ProcessOptions.STAGGER) + "([1-8])/([2-8])");
-    private static final Pattern HEAP_SIZE = Pattern.compile("-Xm[sx].*|-XX:\\w*(HeapSize|RAM)\\w*=.*");
+    private static final Pattern HEAP_SIZE = Pattern.compile("-Xmx.*|-XX:Max(HeapSize|RAM\\w*)=.*");
+    private static final Pattern GENERATION_SIZE = Pattern.compile("-Xmn|-XX:(Max)?NewSize=");
     private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use[A-Za-z0-9]+GC");
 
     /**
@@ -62,7 +63,11 @@ record Stagger(int number, int count) {
         flags.add("-XX:ParallelGCThreads="
                 + Math.max(1, (cores - 1) / count)); // leaves cores for the others and the node
         flags.add("-XX:+ExplicitGCInvokesConcurrent"); // all heaps get full together, and the HeapGauge then collects
-        if (given.stream().noneMatch(COLLECTOR.asMatchPredicate()) && !isCollectorInEnvironment()) {
+        if (isInEnvironment(GENERATION_SIZE)) {
+            LOG.warn("stagger has no effect, because a variable such as JAVA_TOOL_OPTIONS sizes the young generation");
+        }
+        // A JVM does not start with two collectors.
+        if (given.stream().noneMatch(COLLECTOR.asMatchPredicate()) && !isInEnvironment(COLLECTOR)) {
             flags.add("-XX:+UseG1GC"); // as for a node. In a small container, the JVM would choose Serial
         }
         if (given.stream().noneMatch(HEAP_SIZE.asMatchPredicate())) {
@@ -71,10 +76,9 @@ record Stagger(int number, int count) {
         return flags;
     }
 
-    /** A JVM does not start with two collectors. */
-    private static boolean isCollectorInEnvironment() {
+    private static boolean isInEnvironment(Pattern option) {
         return InheritedOptions.environment()
-                .anyMatch(value -> COLLECTOR.matcher(value).find());
+                .anyMatch(value -> option.matcher(value).find());
     }
 
     /** The node's heap was sized for the state, so each instance gets as much if there is room. */

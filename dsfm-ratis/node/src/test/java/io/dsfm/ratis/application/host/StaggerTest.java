@@ -37,6 +37,8 @@ final class StaggerTest {
     @Test
     void anInstanceGetsTheNodesHeapIfThePairFits() {
         assertThat(new Stagger(2, 2).flags(List.of(), 4, 16 * GIB, 64 * GIB)).contains("-Xmx16384m");
+        assertThat(new Stagger(2, 2).flags(List.of("-Xms64m"), 4, GIB, 64 * GIB))
+                .contains("-Xmx1024m");
         assertThat(new Stagger(2, 2).flags(List.of(), 4, 8 * GIB, 10 * GIB)).contains("-Xmx3072m");
         assertThat(new Stagger(2, 2).flags(List.of(), 4, GIB / 2, 3 * GIB / 2)).contains("-Xmx256m");
     }
@@ -59,7 +61,7 @@ final class StaggerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-Xmx2g", "-Xms20g", "-XX:MaxRAMPercentage=40", "-XX:MaxHeapSize=2g"})
+    @ValueSource(strings = {"-Xmx2g", "-XX:MaxRAMPercentage=40", "-XX:MaxHeapSize=2g"})
     void keepsAHeapSizeThatIsGiven(String option) {
         assertThat(new Stagger(1, 2).flags(List.of(option), 4, GIB, 64 * GIB))
                 .noneMatch(flag -> flag.startsWith("-Xmx"));
