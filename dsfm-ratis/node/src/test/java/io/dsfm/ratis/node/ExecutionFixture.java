@@ -213,7 +213,9 @@ abstract class ExecutionFixture {
     final void drained() throws Exception {
         int third = turns.get() + 3;
         while (turns.get() < third) {
+            int before = turns.get();
             execution.release().nextTurn().get(10, TimeUnit.SECONDS);
+            eventually("the turn is past its commands", () -> turns.get() > before); // or more would prolong it
         }
     }
 
