@@ -39,7 +39,7 @@ final class CommandParser {
             add-operator|remove-operator CALLER     as in: add-operator token:ann""";
 
     private static final String VERBS = "add-symbol, configure, open, halt, close, buy, sell, replace, replace-total,"
-            + " cancel, mass-cancel, cancel-for, mass-cancel-for, add-operator or remove-operator";
+            + " cancel, mass-cancel, cancel-for, mass-cancel-for, add-operator, remove-operator, bar or unbar";
 
     private CommandParser() {}
 

@@ -8,6 +8,8 @@ import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.RejectCode;
 import io.dsfm.sample.matching.domain.Venue;
+import io.dsfm.sample.matching.orderentry.EntryInput;
+import io.dsfm.sample.matching.orderentry.OrderEntryMachine;
 import io.dsfm.statemachine.VersionDifference;
 import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.Intent;
@@ -23,6 +25,10 @@ final class IntendedDifferences {
     private IntendedDifferences() {}
 
     static Intent intentOf(VersionDifference difference) {
+        if (difference.earlierVersion() < OrderEntryMachine.VERSION
+                && EntryInput.isOrderEntry(ByteBuffer.wrap(difference.input()))) {
+            return Intent.INTENDED;
+        }
         if (difference.earlierVersion() >= Venue.OPERATORS_VERSION) {
             return Intent.UNINTENDED;
         }

@@ -5,6 +5,7 @@ import io.dsfm.sample.matching.domain.Event;
 import io.dsfm.sample.matching.domain.EventType;
 import io.dsfm.sample.matching.domain.Query;
 import io.dsfm.sample.matching.domain.RejectCode;
+import io.dsfm.sample.matching.orderentry.EntryInput;
 import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ public class MatchingTextFormat implements TextFormat {
 
     @Override
     public byte[] parseInput(String text) {
-        return CommandParser.parse(text).encode();
+        EntryInput bar = OrderEntryText.parse(text);
+        return bar != null ? bar.encode() : CommandParser.parse(text).encode();
     }
 
     @Override
@@ -31,6 +33,9 @@ public class MatchingTextFormat implements TextFormat {
 
     @Override
     public String formatInput(ByteBuffer input) {
+        if (EntryInput.isOrderEntry(input)) {
+            return orHexadecimal(() -> OrderEntryText.input(input), input);
+        }
         CommandDecoder decoder = new CommandDecoder();
         RejectCode code = decoder.decode(input, MatchingApplication.SPECIFICATION_VERSION);
         return code == RejectCode.NONE
@@ -40,6 +45,9 @@ public class MatchingTextFormat implements TextFormat {
 
     @Override
     public String formatQuery(ByteBuffer bytes) {
+        if (EntryInput.isOrderEntry(bytes)) {
+            return "gateway " + hexadecimal(bytes);
+        }
         Query query = Query.decode(bytes, MatchingApplication.SPECIFICATION_VERSION);
         return query instanceof Query.Garbled garbled
                 ? "garbled " + garbled.code() + " " + hexadecimal(bytes)
@@ -48,7 +56,8 @@ public class MatchingTextFormat implements TextFormat {
 
     @Override
     public String formatReply(ByteBuffer reply) {
-        return orHexadecimal(() -> ResultText.reply(reply), reply);
+        return orHexadecimal(
+                () -> EntryInput.isOrderEntry(reply) ? OrderEntryText.reply(reply) : ResultText.reply(reply), reply);
     }
 
     @Override
@@ -90,12 +99,15 @@ public class MatchingTextFormat implements TextFormat {
 
     @Override
     public String formatAnswer(ByteBuffer answer) {
+        if (EntryInput.isOrderEntry(answer)) {
+            return "gateway " + hexadecimal(answer);
+        }
         return orHexadecimal(() -> ResultText.answer(answer), answer);
     }
 
     @Override
     public String syntax() {
-        return CommandParser.SYNTAX + "\n" + QueryParser.SYNTAX;
+        return CommandParser.SYNTAX + "\n" + OrderEntryText.SYNTAX + "\n" + QueryParser.SYNTAX;
     }
 
     private static String orHexadecimal(Supplier<String> text, ByteBuffer bytes) {

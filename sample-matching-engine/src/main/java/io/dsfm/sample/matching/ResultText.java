@@ -161,6 +161,9 @@ final class ResultText {
         if (event instanceof Event.OperatorSet set) {
             return "operator-set by=" + set.senderId() + (set.isOperator() ? " added " : " removed ") + set.caller();
         }
+        if (event instanceof Event.FixReport report) {
+            return OrderEntryText.report(report);
+        }
         if (event instanceof Event.StateSet set) {
             return "state-set " + set.symbolId() + " " + name(set.state());
         }

@@ -13,6 +13,7 @@ import com.tngtech.archunit.lang.ArchRule;
 class ArchitectureTest {
 
     private static final String ROOT = "io.dsfm.sample.matching";
+    private static final String ORDER_ENTRY = ROOT + ".orderentry";
     private static final String[] OUTSIDE = {"java..", "io.dsfm.statemachine..", "org.jspecify.annotations.."};
 
     @ArchTest
@@ -24,12 +25,20 @@ class ArchitectureTest {
             .resideInAnyPackage(with(ROOT + ".domain"));
 
     @ArchTest
+    static final ArchRule orderEntryKnowsOnlyTheDomain = classes()
+            .that()
+            .resideInAPackage(ORDER_ENTRY)
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(with(ROOT + ".domain", ORDER_ENTRY));
+
+    @ArchTest
     static final ArchRule applicationKnowsTheDomain = classes()
             .that()
             .resideInAPackage(ROOT)
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(with(ROOT, ROOT + ".domain"));
+            .resideInAnyPackage(with(ROOT, ROOT + ".domain", ORDER_ENTRY));
 
     @ArchTest
     static final ArchRule treeKnowsNoOtherVariant = classes()
@@ -37,7 +46,7 @@ class ArchitectureTest {
             .resideInAPackage(ROOT + ".tree")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(with(ROOT, ROOT + ".domain", ROOT + ".tree"));
+            .resideInAnyPackage(with(ROOT, ROOT + ".domain", ORDER_ENTRY, ROOT + ".tree"));
 
     @ArchTest
     static final ArchRule ladderKnowsNoOtherVariant = classes()
@@ -45,7 +54,7 @@ class ArchitectureTest {
             .resideInAPackage(ROOT + ".ladder")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(with(ROOT, ROOT + ".domain", ROOT + ".ladder", "org.agrona.."));
+            .resideInAnyPackage(with(ROOT, ROOT + ".domain", ORDER_ENTRY, ROOT + ".ladder", "org.agrona.."));
 
     @ArchTest
     static final ArchRule flowsKnowNoVariant = classes()

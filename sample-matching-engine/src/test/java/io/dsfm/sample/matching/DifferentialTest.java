@@ -88,7 +88,7 @@ class DifferentialTest {
             codes.add(result.reply().code());
         }
 
-        assertThat(events).containsExactlyInAnyOrder(EventType.values());
+        assertThat(events).containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(EventType.FIX_REPORT)));
         Set<CancelReason> met = EnumSet.allOf(CancelReason.class);
         met.remove(CancelReason.COUNTER_OVERFLOW);
         met.remove(CancelReason.FILL_LIMIT); // see VisitLimitDifferentialTest
@@ -97,6 +97,7 @@ class DifferentialTest {
         // The contracts meet the rest.
         assertThat(missed)
                 .containsExactlyInAnyOrder(
+                        RejectCode.BARRED,
                         RejectCode.INVALID_LEVELS,
                         RejectCode.TOO_MANY_SYMBOLS,
                         RejectCode.TOO_MANY_ORDERS,

@@ -47,7 +47,7 @@ class SpecificationTest {
     @MethodSource("variants")
     void variantGivesTheExampleByteForByte(StateMachineProvider variant) throws IOException {
         for (int version = variant.minSpecificationVersion(); version <= variant.specificationVersion(); version++) {
-            List<String> example = example(version);
+            List<String> example = example(Math.min(version, 4)); // version 5 leaves the books alone
             StateMachine machine = variant.create();
             machine.onActiveVersion(version);
 

@@ -33,7 +33,7 @@ final class DrillsIT {
         "--poison, 3000, crashed the state machines of.*one implementation survived an endless loop",
         "--race, 7000, without the race.*with the race",
         "--stall, 7000, with one instance per node",
-        "--upgrade, 2000, the group runs version 5 instead of 4"
+        "--upgrade, 2000, the group runs version 6 instead of 5"
     })
     @Tag("extended")
     void demonstratesWhatIdenticalReplicasCannotDo(String demonstration, int orders, String said) throws IOException {

@@ -1,6 +1,7 @@
 package io.dsfm.sample.matching.domain;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** A decoded event, for consumers of the result stream. Variants write events with {@link ResultPublisher}. */
@@ -74,6 +75,18 @@ public sealed interface Event {
     /** The new best bid and ask. The price and quantity of an empty side are 0. */
     record TopOfBook(int symbolId, long bidTicks, long bidLots, long askTicks, long askLots) implements Event {}
 
+    /** A trader's report with this number, as FIX text without the session's header. */
+    record FixReport(long number, String text) implements Event {
+
+        public byte[] encode() {
+            byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+            return ByteBuffer.allocate(Long.BYTES + utf8.length)
+                    .putLong(number)
+                    .put(utf8)
+                    .array();
+        }
+    }
+
     /**
      * Decodes the buffer's remaining bytes without changing its position.
      *
@@ -86,7 +99,7 @@ public sealed interface Event {
         }
         boolean isLong = known == EventType.ACCEPTED && bytes.remaining() == EventType.ACCEPTED_LONG_BYTES;
         int sizeBytes = isLong ? EventType.ACCEPTED_LONG_BYTES : known.sizeBytes();
-        FieldReader fields = known == EventType.OPERATOR_SET
+        FieldReader fields = known == EventType.OPERATOR_SET || known == EventType.FIX_REPORT
                 ? new FieldReader(known + " event", bytes)
                 : new FieldReader(known + " event", bytes, sizeBytes);
         return switch (known) {
@@ -110,6 +123,7 @@ public sealed interface Event {
             case MASS_CANCELLED ->
                 new MassCancelled(fields.longAt(0), fields.longAt(8), fields.longAt(16), fields.intAt(24));
             case OPERATOR_SET -> operatorSet(fields);
+            case FIX_REPORT -> fixReport(fields.requireAtLeast(sizeBytes), bytes);
             case TRIGGERED -> new Triggered(fields.keyAt(0), fields.intAt(16), side(fields, 20));
             case STATE_SET ->
                 new StateSet(fields.intAt(0), fields.known(SymbolState.ofCode(fields.code(4)), fields.code(4)));
@@ -129,6 +143,12 @@ public sealed interface Event {
                 new TopOfBook(
                         fields.intAt(32), fields.longAt(0), fields.longAt(8), fields.longAt(16), fields.longAt(24));
         };
+    }
+
+    private static FixReport fixReport(FieldReader fields, ByteBuffer bytes) {
+        ByteBuffer text = bytes.slice().position(Long.BYTES);
+        return new FixReport(
+                fields.longAt(0), StandardCharsets.UTF_8.decode(text).toString());
     }
 
     private static OperatorSet operatorSet(FieldReader fields) {

@@ -2,7 +2,7 @@ package io.dsfm.sample.matching.domain;
 
 import org.jspecify.annotations.Nullable;
 
-/** The event types. Each code is used as the framework's event type number. Codes from 16 are unassigned. */
+/** The event types. Each code is used as the framework's event type number. Codes from 17 are unassigned. */
 public enum EventType {
     /** A symbol was added. */
     SYMBOL_ADDED(1, 24),
@@ -33,7 +33,9 @@ public enum EventType {
     /** A mass cancel was accepted. */
     MASS_CANCELLED(14, 32),
     /** An operator was named or withdrawn. The name follows. */
-    OPERATOR_SET(15, 10);
+    OPERATOR_SET(15, 10),
+    /** A report for a trader behind a FIX gateway. Its text follows. */
+    FIX_REPORT(16, 8);
 
     /** The length of {@link #ACCEPTED} for an order in the long form. */
     public static final int ACCEPTED_LONG_BYTES = 72;
@@ -53,7 +55,7 @@ public enum EventType {
         return code;
     }
 
-    /** The message length; for {@link #ACCEPTED}, the length of the short form; without a caller's name. */
+    /** The message length; for {@link #ACCEPTED}, the length of the short form; without a name or text. */
     public int sizeBytes() {
         return sizeBytes;
     }

@@ -40,6 +40,9 @@ public final class Limits {
     /** The maximum number of orders that one input reports of a mass cancel, or cancels when closing a symbol. */
     public static final int MAX_CANCELS_PER_INPUT = 700;
 
+    /** The FIX_REPORT events of one input. They fit beside the largest output of the books. */
+    public static final int MAX_REPORTS_PER_INPUT = 32;
+
     /** The maximum number of price levels that a mass cancel's own input shows in the feed. */
     public static final int MAX_LEVELS_PER_MASS_CANCEL = 10_000;
 

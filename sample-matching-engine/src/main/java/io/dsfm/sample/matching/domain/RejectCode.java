@@ -106,7 +106,9 @@ public enum RejectCode {
     /** An operator cannot remove itself. Another one must, which shows that the venue keeps an operator. */
     OWN_REMOVAL(62),
     /** The caller has never had an order, or an anonymous query does not say whose orders it asks for. */
-    UNKNOWN_TRADER(63);
+    UNKNOWN_TRADER(63),
+    /** An operator has barred the sender. */
+    BARRED(64);
 
     private final short code;
 

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.Deque;
 
 /**
- * The venue's rollback points. A point saves the numbers that most inputs change, which allocates nothing. The rare
+ * Rollback points. A point saves the numbers that most inputs change, which allocates nothing. The rare
  * changes to anything else leave a step that undoes them.
  *
  * <p>Threading: one thread.
  */
-final class UndoLog {
+public final class UndoLog {
 
     private static final int POINT = 0;
     private static final int STEP_COUNT = 1;
@@ -25,19 +25,19 @@ final class UndoLog {
     private int start;
     private int end;
 
-    UndoLog(int numbers) {
+    public UndoLog(int numbers) {
         markWords = NUMBERS + numbers;
         marks = new long[markWords];
     }
 
     /** Records how to undo a change, if there is a point to roll back to. */
-    void add(Runnable step) {
+    public void add(Runnable step) {
         if (start < end) {
             steps.addLast(step);
         }
     }
 
-    void mark(long point, long[] numbers) {
+    public void mark(long point, long[] numbers) {
         if (end == marks.length) {
             makeRoom();
         }
@@ -57,7 +57,7 @@ final class UndoLog {
     }
 
     /** Undoes the steps since a point, and copies out the numbers that it saved. */
-    void revertTo(long point, long[] numbers) {
+    public void revertTo(long point, long[] numbers) {
         int at = end - markWords;
         while (at >= start && marks[at + POINT] != point) {
             at -= markWords;
@@ -72,7 +72,7 @@ final class UndoLog {
         System.arraycopy(marks, at + NUMBERS, numbers, 0, numbers.length);
     }
 
-    void forgetBefore(long point) {
+    public void forgetBefore(long point) {
         while (start < end && marks[start + POINT] < point) {
             start += markWords;
         }
@@ -82,7 +82,7 @@ final class UndoLog {
         }
     }
 
-    void clear() {
+    public void clear() {
         steps.clear();
         start = 0;
         end = 0;

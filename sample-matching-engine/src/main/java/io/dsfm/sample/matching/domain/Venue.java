@@ -56,14 +56,14 @@ public final class Venue implements Revertible {
     private long acceptedStops;
 
     public Venue(int version) {
-        this.version = version;
+        this.version = Math.min(version, OPERATORS_VERSION);
     }
 
     public void onActiveVersion(int activeVersion) {
-        version = activeVersion;
+        version = Math.min(activeVersion, OPERATORS_VERSION);
     }
 
-    /** The active version. */
+    /** The active version of the books, which version 5 leaves at 4. */
     public int version() {
         return version;
     }

@@ -1,6 +1,7 @@
 package io.dsfm.sample.matching.ladder;
 
 import io.dsfm.sample.matching.MatchingProvider;
+import io.dsfm.sample.matching.orderentry.OrderEntryMachine;
 import io.dsfm.statemachine.StateMachine;
 
 /** Creates instances of the variant {@code ladder}. */
@@ -19,6 +20,6 @@ public final class LadderProvider implements MatchingProvider {
 
     @Override
     public StateMachine create() {
-        return new LadderMatchingEngine();
+        return OrderEntryMachine.around(new LadderMatchingEngine());
     }
 }

@@ -1,6 +1,7 @@
 package io.dsfm.sample.matching.tree;
 
 import io.dsfm.sample.matching.MatchingProvider;
+import io.dsfm.sample.matching.orderentry.OrderEntryMachine;
 import io.dsfm.statemachine.StateMachine;
 
 /** Creates instances of the variant {@code tree}. */
@@ -19,6 +20,6 @@ public final class TreeProvider implements MatchingProvider {
 
     @Override
     public StateMachine create() {
-        return new TreeMatchingEngine();
+        return OrderEntryMachine.around(new TreeMatchingEngine());
     }
 }

@@ -15,8 +15,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Version 5 of the matching engine. It behaves like version 4, except that the taker of each trade pays a {@link Fee}
- * and the maker receives a rebate. A snapshot consists of the accounts followed by a version 4 snapshot.
+ * Version 6 of the matching engine. It behaves like version 5, except that the taker of each trade pays a {@link Fee}
+ * and the maker receives a rebate. A snapshot consists of the accounts followed by a version 5 snapshot.
  */
 final class FeeEngine implements StateMachine {
 
@@ -110,7 +110,7 @@ final class FeeEngine implements StateMachine {
             throw new IOException("cannot restore a snapshot of version " + specificationVersion + "; accepted: "
                     + MatchingApplication.SPECIFICATION_VERSION);
         }
-        accounts.clear(); // version 4 charged no fees
+        accounts.clear(); // version 5 charged no fees
         engine.restoreSnapshot(in);
     }
 

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The text format of version 4, extended with fee events. */
+/** The text format of version 5, extended with fee events. */
 final class FeeText extends MatchingTextFormat {
 
     private static final String NAME = "fee";

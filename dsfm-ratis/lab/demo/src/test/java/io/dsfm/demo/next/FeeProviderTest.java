@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Version 5 is version 4 with fees, and takes over its state. */
+/** Version 6 is version 5 with fees, and takes over its state. */
 final class FeeProviderTest {
 
     private static final long SEED = 7;
@@ -156,7 +156,7 @@ final class FeeProviderTest {
             Given later = execute(after, input);
             if (!earlier.equals(later)) {
                 different++;
-                assertThat(release.intentOf(new VersionDifference(4, false, 0, input, earlier, later)))
+                assertThat(release.intentOf(new VersionDifference(5, false, 0, input, earlier, later)))
                         .isEqualTo(Intent.INTENDED_AND_CONTAINED);
             }
         }
@@ -167,7 +167,7 @@ final class FeeProviderTest {
         assertThat(again.digest()).isEqualTo(after.digest());
         assertThat(snapshot(again)).isEqualTo(snapshot(after));
         assertThatThrownBy(() -> release.create().restoreSnapshot(1, new ByteArrayInputStream(snapshot(before))))
-                .hasMessageContaining("accepted: 4");
+                .hasMessageContaining("accepted: 5");
     }
 
     @Test
@@ -184,7 +184,7 @@ final class FeeProviderTest {
         Given earlier = execute(before, input);
         Given later = execute(after, input);
 
-        assertThat(new FeeProvider.First().intentOf(new VersionDifference(4, false, 0, input, earlier, later)))
+        assertThat(new FeeProvider.First().intentOf(new VersionDifference(5, false, 0, input, earlier, later)))
                 .isEqualTo(Intent.UNINTENDED);
     }
 }
