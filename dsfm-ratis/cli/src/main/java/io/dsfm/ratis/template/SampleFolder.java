@@ -74,9 +74,10 @@ public record SampleFolder(Sample sample, BuildTool tool, String application, St
         }
         List<String> variants = List.of(sample.variants.split(",", -1));
         String node = fill(OwnArtifacts.text("common/node.yaml"), versions);
-        files.put("n1.yaml", node(node, 1, String.join(", ", variants)));
-        files.put("n2.yaml", node(node, 2, variants.get(variants.size() - 1)));
-        files.put("n3.yaml", node(node, 3, variants.get(0)));
+        String all = String.join(", ", variants);
+        files.put("n1.yaml", node(node, 1, all));
+        files.put("n2.yaml", node(node, 2, comparesFirst() ? all : variants.get(variants.size() - 1)));
+        files.put("n3.yaml", node(node, 3, comparesFirst() ? all : variants.get(0)));
         String sourcePath = sample.packageName().replace('.', '/');
         for (Map.Entry<String, String> source : sources().entrySet()) {
             String text = source.getValue().replace(sample.packageName(), packageName);
@@ -86,6 +87,11 @@ public record SampleFolder(Sample sample, BuildTool tool, String application, St
             files.put(source.getKey().replace(sourcePath, packageName.replace('.', '/')), fill(text, versions));
         }
         return files;
+    }
+
+    /** A wrong fill cannot be taken back, so a venue releases only what both variants agree on. */
+    private boolean comparesFirst() {
+        return sample == Sample.MATCHING_ENGINE;
     }
 
     private Map<String, String> sources() throws IOException {
@@ -122,9 +128,11 @@ public record SampleFolder(Sample sample, BuildTool tool, String application, St
 
     private String node(String text, int number, String variants) {
         String api = sample.isService() ? "api: {address: '127.0.0.1:610" + number + "'} # gRPC and JSON\n" : "";
+        String arbiter =
+                comparesFirst() ? "arbiter: {policy: 'agree:2'} # a result waits until both variants agree\n" : "";
         return text.replace("@node@", "n" + number)
                 .replace("@variants@", variants)
-                .replace("@api@", api);
+                .replace("@api@", api + arbiter);
     }
 
     private String fill(String text, Properties versions) {
@@ -133,7 +141,7 @@ public record SampleFolder(Sample sample, BuildTool tool, String application, St
                 .replace("@package-path@", packageName.replace('.', '/'))
                 .replace("@proto-package@", packageName.replaceAll("[^A-Za-z0-9_.]", "_"))
                 .replace("@client@", ProjectRepository.client())
-                .replace("@differing-keys@", sample.isService() ? "`node`, `api`" : "`node`, `variants`")
+                .replace("@differing-keys@", differingKeys())
                 .replace("@home@", home)
                 .replace("@quoted-home@", quoted(home))
                 .replace("@input@", sample.input)
@@ -143,6 +151,13 @@ public record SampleFolder(Sample sample, BuildTool tool, String application, St
             filled = filled.replace("@" + name + "@", versions.getProperty(name));
         }
         return filled;
+    }
+
+    private String differingKeys() {
+        if (sample.isService()) {
+            return "`node`, `api`";
+        }
+        return comparesFirst() ? "`node`" : "`node`, `variants`";
     }
 
     /** Quotes a path for a POSIX shell. */
