@@ -105,6 +105,7 @@
         <gson.version>2.15.0</gson.version>
         <protobuf.version>4.37.1</protobuf.version>
         <quickfixj.version>3.0.2</quickfixj.version>
+        <mina.version>2.2.9</mina.version>
         <ratis.version>3.3.1</ratis.version>
         <ratis-metrics.version>3.3.0</ratis-metrics.version> <!-- 3.3.1 of this module does not resolve -->
         <rocksdb.version>11.14.0</rocksdb.version>
@@ -649,6 +650,12 @@
                 <groupId>org.assertj</groupId>
                 <artifactId>assertj-core</artifactId>
                 <version>${assertj.version}</version>
+            </dependency>
+            <!-- QuickFIX/J asks for an older release. 2.2.10 lacks a class that its TLS needs. -->
+            <dependency>
+                <groupId>org.apache.mina</groupId>
+                <artifactId>mina-core</artifactId>
+                <version>${mina.version}</version>
             </dependency>
         </dependencies>
     </dependencyManagement>

@@ -199,7 +199,7 @@ final class NewCommandTest {
                         .toList());
         assertThat(files)
                 .containsKeys(
-                        "fix-gateway/pom.xml", "fix-gateway/run", "fix-gateway/src/main/java/org/acme/fix/Trader.java");
+                        "fix-gateway/pom.xml", "fix-gateway/run", "fix-gateway/src/main/java/org/acme/fix/Lease.java");
         assertThat(files.get("src/main/java/org/acme/MatchingApplication.java")).contains("NAME = \"venue\"");
         assertThat(files.get("docs/specification.md"))
                 .contains("`venue`", "`sample-matching-engine/README.md`")

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Compares what the traders sent and received with the group's complete result stream. It shares no code with the gateway,
@@ -143,8 +144,9 @@ final class FixAudit {
 
     /** The engine executed every new order once and in order. */
     private void checkNewOrders(Transcript transcript) {
+        Set<String> withdrawn = withdrawn(transcript);
         List<String> sent = transcript.sent().stream()
-                .filter(request -> request.has("35=D"))
+                .filter(request -> request.has("35=D") && !withdrawn.contains(request.get(11)))
                 .map(request -> request.get(54) + " " + request.get(38) + " " + ticks(request.get(44)))
                 .toList();
         assertSame("new orders of " + transcript.caller(), of(accepted, transcript.caller()), sent);
@@ -159,6 +161,14 @@ final class FixAudit {
         Set<String> open = new HashSet<>();
         for (Fields message : transcript.received()) {
             String orderId = message.get(37);
+            if (isWithdrawn(message)) {
+                assertThat(transcript.caller()).as("%s", message).startsWith("cod");
+                assertThat(unanswered.remove(message.get(11)))
+                        .as("the request for %s", message)
+                        .isNotNull();
+                orderIds.put(message.get(11), orderId);
+                continue;
+            }
             if (message.has("150=0") || !message.get(41).isEmpty()) {
                 Fields request = unanswered.remove(message.get(11));
                 assertThat(request).as("the request for %s", message).isNotNull();
@@ -226,8 +236,20 @@ final class FixAudit {
 
     private static List<Fields> reports(Transcript transcript) {
         return transcript.received().stream()
-                .filter(message -> message.has("35=8"))
+                .filter(message -> message.has("35=8") && !isWithdrawn(message))
                 .toList();
+    }
+
+    /** The ClOrdIDs of the requests that cancel-on-disconnect has overtaken. */
+    private static Set<String> withdrawn(Transcript transcript) {
+        return transcript.received().stream()
+                .filter(FixAudit::isWithdrawn)
+                .map(message -> message.get(11))
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isWithdrawn(Fields message) {
+        return message.get(58).startsWith("cancel-on-disconnect");
     }
 
     private long ticks(String price) {

@@ -2,7 +2,6 @@ package io.dsfm.system.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.sample.matching.domain.CancelFor;
 import io.dsfm.sample.matching.domain.Event;
@@ -14,8 +13,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class FixGatewayIT {
 
-    private static final int MAX_TESTS = 24;
+    private static final int MAX_TESTS = 28;
 
     @TempDir
     private static Path directory;
@@ -164,7 +167,7 @@ final class FixGatewayIT {
 
         ann.sendWithGroup(
                 "35=D 11=a 38=10.0 40=2 44=10.500" + usual + buy, 453, "2 448=x 447=D 452=1 448=y 447=D 452=3");
-        ann.expect("150=0 11=a 38=10 44=10.5");
+        ann.expect("150=0 11=a 38=10 44=10.5 1=desk 59=0");
         ann.send("35=G 11=b 41=a 38=9 40=2 44=10 59=0 60=20200101-00:00:00.123456" + usual + buy);
         ann.expect("150=5 11=b 151=9");
         ann.send("35=D 11=c 38=1 40=1 44=0 60=20200101-00:00:00.123456789 354=2 355=ok" + buy);
@@ -176,15 +179,6 @@ final class FixGatewayIT {
         trader("barred").ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=8 39=8 103=99");
 
         trader("ann").ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
-    }
-
-    @Test
-    void doesNotStartIfItCouldNotSeeTheFillsOfAnOpenOrder() throws Exception {
-        trader("ann").ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
-        venue.gateway().kill();
-        String narrow = Files.readString(venue.settings).replaceAll("(?m)/gateway(\\.\\w+)$", "/narrow$1");
-
-        assertStops(Files.writeString(directory.resolve("narrow.cfg"), narrow), 2, "would hide the fills");
     }
 
     @Test
@@ -333,31 +327,127 @@ final class FixGatewayIT {
     }
 
     @Test
-    void cancelsWithoutALeaderAndThroughAKillButSparesLaterOrders() throws Exception {
+    void cancelOnDisconnectRejectsQueuedOrdersEvenWithoutALeaderButSparesLaterOnes() throws Exception {
+        int queued = 200;
         RawTrader cod = raw("cod").logOn(30);
         cod.send("35=D 11=before 38=10 40=2 44=10" + buy);
         cod.expect("150=0");
         List<NodeProcess> majority = venue.cluster.nodes().subList(0, 2);
         majority.forEach(NodeProcess::kill);
+        for (int order = 0; order < queued; order++) {
+            cod.send("35=D 11=" + order + " 38=1 40=2 44=10" + buy);
+        }
+        cod.send("35=F 11=cancel 41=before 60=20200101-00:00:00" + buy);
+        cod.send("35=1 112=received");
+        cod.expect("35=0 112=received");
         cod.drop();
-        RawTrader again = raw("cod").logOn(30);
-        again.expect("150=0 11=before");
-        again.send("35=D 11=during 38=10 40=2 44=10" + buy);
-        again.send("35=1 112=received");
-        again.expect("35=0 112=received");
+
+        FixTrader again = trader("cod", "ResetOnLogon=Y");
+        again.expect("150=0 11=before 97=Y");
+        again.send("35=D 11=after 38=10 40=2 44=10" + buy);
+        majority.forEach(NodeProcess::restart);
+        again.awaitUnanswered(0);
+
+        List<Fields> reports = again.received();
+        long accepted =
+                reports.stream().filter(report -> report.has("150=0 38=1")).count();
+        assertThat(accepted).isLessThanOrEqualTo(64);
+        assertThat(reports).filteredOn(report -> report.has("150=8 38=1")).hasSize(queued - (int) accepted);
+        assertThat(reports)
+                .filteredOn(report -> report.has("150=4 58=MASS_CANCEL"))
+                .hasSize((int) accepted);
+        assertThat(reports).anyMatch(report -> report.has("150=4 11=cancel"));
+        assertThat(reports).last().matches(report -> report.has("150=0 11=after"));
+    }
+
+    @Test
+    void aRestartAfterAKillCancelsForTheTradersThatWereConnected() throws Exception {
+        FixTrader cod = trader("cod");
+        cod.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
 
         venue.gateway().kill();
-        majority.forEach(NodeProcess::restart);
         venue.startGateway();
 
-        FixTrader last = trader("cod", "ResetOnLogon=Y");
-        last.send("35=D 11=after 38=10 40=2 44=10" + buy);
-        last.expect("150=0 11=before 97=Y");
-        last.expect("150=4 11=before");
-        last.expect("150=0 11=during");
-        last.expect("150=4 11=during");
-        last.expect("150=0 11=after");
-        last.ask("35=H 11=after" + buy, "150=I 39=0");
+        cod.expect("150=4 11=a 58=MASS_CANCEL");
+    }
+
+    @Test
+    void anOperatorBarsATraderAtOnce() throws Exception {
+        FixTrader ann = trader("ann");
+        ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
+
+        venue.bar("ann" + number, true);
+
+        ann.expect("150=4 11=a");
+        ann.ask("35=D 11=b 38=10 40=2 44=10" + buy, "150=8 103=99");
+        venue.bar("ann" + number, false);
+        ann.ask("35=D 11=c 38=10 40=2 44=10" + buy, "150=0");
+    }
+
+    @Test
+    void anAddedTraderHasItsOwnTradingDay() throws Exception {
+        LocalTime end = LocalTime.now(ZoneOffset.UTC).plusSeconds(12);
+        String schedule = "EndTime=" + end.format(DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT)) + "\n";
+        Files.writeString(venue.settings, FixVenue.session("day" + number) + schedule, StandardOpenOption.APPEND);
+        venue.gateway().awaitOutput("added the session");
+        RawTrader today = raw("day").logOn(30);
+        today.send("35=D 11=a 38=10 40=2 44=10" + buy);
+        today.expect("150=0");
+        today.send("35=0 112=" + today.expect("35=1").get(112));
+
+        while (!today.read().has("35=5")) {
+            // the expiry may come before or after the Logout
+        }
+        today.drop();
+
+        FixTrader bob = trader("bob");
+        bob.ask("35=D 11=a 38=10 40=1" + sell, "150=0");
+        bob.expect("150=4 14=0");
+        RawTrader tomorrow = raw("day").logOn(30);
+        tomorrow.expect("150=C 39=C 11=a 151=0");
+        tomorrow.send("35=D 11=a 38=7 40=2 44=10" + sell);
+        tomorrow.expect("150=0 11=a 38=7");
+    }
+
+    @Test
+    void refusesAnotherTickWhileASymbolHasOrders() throws Exception {
+        trader("ann").ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
+        String symbol = "S" + number + ":" + number + ":";
+        String text = Files.readString(venue.standby("ticks", venue.port)).replace(symbol + "0.01", symbol + "0.005");
+
+        assertStops(Files.writeString(directory.resolve("ticks.cfg"), text), 2, "is 0.005, accepted: 0.01");
+        assertStops(venue.settings, 1, "another gateway is using the directory");
+    }
+
+    @Test
+    void theAnswerToAResetPrecedesAllReports() throws Exception {
+        RawTrader ann = raw("ann").logOn(30);
+        ann.send("35=D 11=a 38=1000000 40=2 44=10" + buy);
+        ann.expect("150=0");
+        FixTrader bob = trader("bob");
+
+        for (int reset = 0; reset < 40; reset++) {
+            for (int order = 0; order < 10; order++) {
+                bob.send("35=D 11=" + reset + "-" + order + " 38=1 40=1" + sell);
+            }
+            assertThat(ann.resetAgain().get(34)).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void acceptsSubIdsAndResendsRejects() throws Exception {
+        RawTrader ann = raw("ann");
+        ann.send("35=A 50=desk 98=0 108=30 141=Y 554=" + FixVenue.password("ann" + number));
+        ann.expect("35=A");
+        ann.send("35=D 50=desk 11=no-price 38=1 40=2" + buy);
+        ann.expect("35=j");
+        ann.send("35=D 50=desk 11=text 38=ten 40=2 44=1" + buy);
+        ann.expect("35=3");
+
+        ann.send("35=2 7=2 16=0");
+
+        ann.expect("35=j 43=Y 34=2");
+        ann.expect("35=3 43=Y 34=3");
     }
 
     @Test
@@ -378,49 +468,9 @@ final class FixGatewayIT {
     }
 
     @Test
-    void aSecondGatewayStopsAndLeavesTheFirstAlone() throws Exception {
-        FixTrader ann = trader("ann");
-        ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
-        String elsewhere = Files.readString(venue.settings).replace("=journal", "=other");
-        String otherPort =
-                elsewhere.replace("=" + venue.port, "=" + FreePorts.find(1).get(0));
-
-        assertStops(venue.settings, 1, "another gateway is using the directory");
-        assertStops(Files.writeString(directory.resolve("other.cfg"), elsewhere), 1, "Address already in use");
-        assertStops(Files.writeString(directory.resolve("other.cfg"), otherPort), 3, "not in the journal");
-
-        ann.ask("35=F 11=b 41=a" + buy, "150=4");
-    }
-
-    @Test
-    void dropsATornRecordButRefusesADamagedOrOldJournal() throws Exception {
-        FixTrader ann = trader("ann");
-        ann.ask("35=D 11=first 38=10 40=2 44=10" + buy, "150=0");
-        byte[] old = Files.readAllBytes(venue.journal());
-        ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
-        venue.gateway().kill();
-        byte[] good = Files.readAllBytes(venue.journal());
-        byte[] damaged = good.clone();
-        damaged[damaged.length - 1_000] ^= 1;
-
-        try {
-            Files.write(venue.journal(), damaged);
-            assertStops(venue.settings, 3, "the journal is damaged");
-            Files.write(venue.journal(), old);
-            assertStops(venue.settings, 3, "the journal is an old copy");
-        } finally {
-            Files.write(venue.journal(), good);
-        }
-        Files.write(venue.journal(), new byte[] {0, 0, 1, 0, -1, -1, -2, -1, 7}, StandardOpenOption.APPEND);
-        venue.startGateway();
-
-        ann.ask("35=F 11=b 41=a" + buy, "150=4");
-    }
-
-    @Test
     void stopsOnAFullDiskAndLosesNothing() throws Exception {
         venue.gateway().kill();
-        long limitKib = Files.size(venue.journal()) / 1_024 + 200;
+        long limitKib = 50;
         venue.startGateway(venue.settings, "bash", "-c", "ulimit -f " + limitKib + " && exec \"$@\"", "limited");
         FixTrader ann = trader("ann");
         int sent = 0;
@@ -429,7 +479,7 @@ final class FixGatewayIT {
             venue.gateway().process().waitFor(1, TimeUnit.MILLISECONDS);
         }
         assertThat(venue.gateway().awaitExit()).isEqualTo(1);
-        assertThat(venue.gateway().output()).contains("cannot write the journal");
+        assertThat(venue.gateway().output()).contains("cannot write a session's files");
 
         venue.startGateway();
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dsfm.demo.ColdNodes;
 import io.dsfm.demo.SharedData;
+import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.system.fix.FixAudit.Transcript;
 import java.math.BigDecimal;
@@ -25,7 +26,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Twenty QuickFIX/J initiators send real order flow through the gateway, while it and the leader are killed. */
+/** Twenty QuickFIX/J initiators send real order flow through the gateway, while it and the leader are killed, its
+ * directory is deleted, and a frozen gateway is replaced and then returns.
+ */
 @ExtendWith(ColdNodes.class)
 final class FixKillsIT {
 
@@ -44,7 +47,9 @@ final class FixKillsIT {
     private enum Victim {
         GATEWAY,
         LEADER,
-        BOTH
+        BOTH,
+        DIRECTORY,
+        FROZEN_GATEWAY
     }
 
     private record Resting(String clOrdId, long totalLots) {}
@@ -53,6 +58,7 @@ final class FixKillsIT {
     private Path directory;
 
     private FixVenue venue;
+    private int extraMessages;
     private final List<FixTrader> traders = new ArrayList<>();
     /** By the order id in the file. */
     private final Map<Long, Resting> resting = new HashMap<>();
@@ -68,14 +74,14 @@ final class FixKillsIT {
     @Test
     @Timeout(600)
     void partOfTheHourIsExecutedAndReportedExactlyOnce() throws Exception {
-        tradeThroughKills(8_000, 4);
+        tradeThroughKills(8_000, 5);
     }
 
     @Test
     @Tag("extended")
     @Timeout(1_800)
     void theWholeHourIsExecutedAndReportedExactlyOnce() throws Exception {
-        tradeThroughKills(MESSAGES_OF_THE_HOUR, 18);
+        tradeThroughKills(MESSAGES_OF_THE_HOUR, 20);
     }
 
     private void tradeThroughKills(int messages, int kills) throws Exception {
@@ -101,7 +107,7 @@ final class FixKillsIT {
         FixAudit audit = new FixAudit(venue.results(), TICK);
         audit.check(transcripts);
         assertThat(transcripts.stream().mapToInt(each -> each.sent().size()).sum())
-                .isEqualTo(messages);
+                .isEqualTo(messages + extraMessages);
         assertThat(audit.trades()).isGreaterThan(messages / 50);
         assertThat(venue.cluster.deaths()).isEmpty();
         assertCatchesPlantedFaults(audit, transcripts);
@@ -122,6 +128,50 @@ final class FixKillsIT {
         assertThat(venue.gateway().process().isAlive())
                 .as(venue.gateway().output())
                 .isTrue();
+        switch (victim) {
+            case DIRECTORY -> loseDirectory();
+            case FROZEN_GATEWAY -> replaceFrozenGateway();
+            default -> killProcesses(victim, leader);
+        }
+    }
+
+    private void loseDirectory() throws Exception {
+        venue.gateway().kill();
+        FixVenue.delete(venue.gatewayDirectory());
+        traders.forEach(FixTrader::resetAtNextLogon);
+        venue.startGateway();
+        recoverTraders();
+    }
+
+    /**
+     * The frozen gateway has unread orders in its sockets, and executes none when it thaws. The traders know only its port,
+     * so it takes over again when the standby stops.
+     */
+    private void replaceFrozenGateway() throws Exception {
+        FixVenue.Gateway old = venue.gateway();
+        FixVenue.Gateway standby =
+                venue.launch(venue.standby("standby", FreePorts.find(1).get(0)));
+        standby.awaitOutput("stands by");
+        old.signal("STOP");
+        for (FixTrader trader : traders) {
+            trader.send("35=D 11=frozen" + venue.gatewaysStarted() + " 55=S1 54=1 40=2 44=1 38=1 59=3");
+            extraMessages++;
+        }
+        standby.awaitOutput("accepts logons");
+        traders.forEach(FixTrader::resetAtNextLogon);
+        old.signal("CONT");
+        old.awaitOutputAfter("no longer serves", "stands by");
+        standby.stop();
+        recoverTraders();
+    }
+
+    private void recoverTraders() throws InterruptedException {
+        for (FixTrader trader : traders) {
+            trader.recover();
+        }
+    }
+
+    private void killProcesses(Victim victim, NodeProcess leader) throws Exception {
         if (victim != Victim.GATEWAY) {
             leader.kill();
         }

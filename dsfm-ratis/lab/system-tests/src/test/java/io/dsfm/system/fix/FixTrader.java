@@ -52,6 +52,13 @@ final class FixTrader extends ApplicationAdapter implements AutoCloseable {
     /** The Rejects that this trader has sent, because the gateway's message was invalid. */
     private final List<Fields> complaints = new ArrayList<>();
 
+    /** ExecIDs, and the ClOrdIDs of cancel rejects. */
+    private final Set<String> seen = new HashSet<>();
+
+    private int recoveries;
+    private boolean dropsRepeats;
+    private boolean mustReset;
+    private boolean isResetSent;
     private int nextToTake;
     private boolean isLoggedOn;
 
@@ -82,17 +89,53 @@ final class FixTrader extends ApplicationAdapter implements AutoCloseable {
     /** While the trader is disconnected, the message waits for the gateway's ResendRequest. */
     void send(String text) {
         Fields fields = Fields.of(text);
+        synchronized (this) {
+            sent.add(fields);
+            unanswered.add(fields.get(11));
+        }
+        session.send(messageOf(fields));
+    }
+
+    /**
+     * Does what a trader does when the gateway has lost its sequence numbers: it resets them, takes the reports that it has
+     * missed, and sends its unanswered requests again.
+     */
+    void recover() throws InterruptedException {
+        String marker = "recovery" + ++recoveries;
+        synchronized (this) {
+            await(() -> isLoggedOn && !mustReset, "a logon");
+            unanswered.add(marker);
+        }
+        session.send(messageOf(Fields.of("35=H 55=S1 54=1 11=" + marker)));
+        List<Fields> again;
+        synchronized (this) {
+            await(() -> !unanswered.contains(marker), marker);
+            received.removeIf(report -> report.get(11).equals(marker));
+            again = sent.stream()
+                    .filter(request -> unanswered.contains(request.get(11)))
+                    .toList();
+        }
+        for (Fields request : again) {
+            Message message = messageOf(request);
+            message.getHeader().setBoolean(97, true);
+            session.send(message);
+        }
+    }
+
+    /** The next Logon has ResetSeqNumFlag. From then on, a report is dropped if it is repeated with PossResend. */
+    synchronized void resetAtNextLogon() {
+        mustReset = true;
+        dropsRepeats = true;
+    }
+
+    private static Message messageOf(Fields fields) {
         Message message = new Message();
         if (Set.of("D", "F", "G").contains(fields.get(35))) {
             message.setUtcTimeStamp(60, LocalDateTime.now(ZoneOffset.UTC), true);
         }
         fields.byTag()
                 .forEach((tag, value) -> (HEADER.contains(tag) ? message.getHeader() : message).setString(tag, value));
-        synchronized (this) {
-            sent.add(fields);
-            unanswered.add(fields.get(11));
-        }
-        session.send(message);
+        return message;
     }
 
     /** Takes the next message, which must have these fields. */
@@ -145,6 +188,7 @@ final class FixTrader extends ApplicationAdapter implements AutoCloseable {
     @Override
     public synchronized void onLogon(SessionID id) {
         isLoggedOn = true;
+        mustReset &= !isResetSent;
         notifyAll();
     }
 
@@ -156,6 +200,12 @@ final class FixTrader extends ApplicationAdapter implements AutoCloseable {
     @Override
     public synchronized void toAdmin(Message message, SessionID id) {
         Fields fields = Fields.of(message.toString());
+        if (fields.has("35=A")) {
+            isResetSent = mustReset;
+            if (mustReset) {
+                message.setBoolean(141, true);
+            }
+        }
         if (fields.has("35=3")) {
             complaints.add(fields);
             notifyAll();
@@ -172,6 +222,10 @@ final class FixTrader extends ApplicationAdapter implements AutoCloseable {
     @Override
     public synchronized void fromApp(Message message, SessionID id) {
         Fields fields = Fields.of(message.toString());
+        boolean isNew = seen.add(fields.has("35=8") ? fields.get(17) : fields.get(35) + fields.get(11));
+        if (!isNew && fields.has("97=Y") && dropsRepeats) {
+            return;
+        }
         received.add(fields);
         unanswered.remove(fields.get(11));
         notifyAll();

@@ -24,16 +24,17 @@ import io.dsfm.sample.matching.domain.Command;
 import io.dsfm.sample.matching.domain.Query;
 import io.dsfm.sample.matching.domain.Reply;
 import io.dsfm.sample.matching.fix.FixGateway;
-import java.io.File;
+import io.dsfm.sample.matching.orderentry.EntryInput;
+import io.dsfm.sample.matching.orderentry.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -41,21 +42,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Three node processes with the matching engine, and the FIX gateway in a fourth. */
 final class FixVenue implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final Path LOG_SETTINGS =
-            Path.of("../../client/src/test/resources/logback-test.xml").toAbsolutePath();
     private static final String GROUP = "local";
     private static final String DOMAIN = ".traders.example.org";
     private static final List<Permission> PERMISSIONS = List.of(
             new Permission("gateway", Set.of(Right.SUBMIT, Right.QUERY)),
             Permission.delegate("gateway", List.of("*" + DOMAIN)),
-            new Permission("narrow", Set.of(Right.SUBMIT, Right.QUERY)),
-            Permission.delegate("narrow", List.of("nobody" + DOMAIN)),
+            new Permission("spare", Set.of(Right.SUBMIT, Right.QUERY)),
+            Permission.delegate("spare", List.of("*" + DOMAIN)),
             new Permission("*" + DOMAIN, Set.of(Right.SUBMIT, Right.QUERY)));
 
     /** A gateway's process, and the file with its output. */
@@ -73,11 +73,33 @@ final class FixVenue implements AutoCloseable {
         }
 
         void awaitOutput(String text) throws Exception {
-            while (!output().contains(text)) {
+            awaitOutputAfter("", text);
+        }
+
+        /** Waits until the text follows the last occurrence of the earlier one, which may be empty. */
+        void awaitOutputAfter(String earlier, String text) throws Exception {
+            while (!follows(output(), earlier, text)) {
                 assertThat(process.waitFor(20, TimeUnit.MILLISECONDS))
                         .as("the gateway has exited: %s", output())
                         .isFalse();
             }
+        }
+
+        private static boolean follows(String output, String earlier, String text) {
+            int start = earlier.isEmpty() ? 0 : output.lastIndexOf(earlier);
+            return start >= 0 && output.indexOf(text, start) >= 0;
+        }
+
+        void signal(String name) throws Exception {
+            assertThat(new ProcessBuilder("bash", "-c", "kill -" + name + " " + process.pid())
+                            .start()
+                            .waitFor())
+                    .isZero();
+        }
+
+        void stop() throws Exception {
+            process.destroy();
+            assertThat(awaitExit()).isZero();
         }
 
         void kill() {
@@ -100,7 +122,7 @@ final class FixVenue implements AutoCloseable {
         this.directory = directory;
         Certificates certificates = Certificates.in(directory.resolve("tls"));
         certificates.client("gateway");
-        certificates.client("narrow");
+        certificates.client("spare");
         Map<String, NodeConfig.Tls> tls = new HashMap<>();
         for (String node : List.of("n1", "n2", "n3")) {
             tls.put(
@@ -152,7 +174,7 @@ final class FixVenue implements AutoCloseable {
                         certificates.key("gateway"));
     }
 
-    private static String session(String trader) throws NoSuchAlgorithmException {
+    static String session(String trader) throws NoSuchAlgorithmException {
         byte[] hash =
                 MessageDigest.getInstance("SHA-256").digest(password(trader).getBytes(UTF_8));
         return """
@@ -173,12 +195,38 @@ final class FixVenue implements AutoCloseable {
         return "password-of-" + trader;
     }
 
-    Path journal() {
-        return directory.resolve("journal/journal");
+    Path gatewayDirectory() {
+        return directory.resolve("journal");
+    }
+
+    /** Returns the settings of a gateway with another directory and port. */
+    Path standby(String name, int standbyPort) throws IOException {
+        String text = Files.readString(settings)
+                .replace("JournalDirectory=journal", "JournalDirectory=" + name)
+                .replace("SocketAcceptPort=" + port, "SocketAcceptPort=" + standbyPort);
+        return Files.writeString(directory.resolve(name + ".cfg"), text);
+    }
+
+    /** Makes a standby the gateway of this venue, once it has taken over. */
+    void promote(Gateway standby) throws Exception {
+        standby.awaitOutput("accepts logons");
+        gateway = standby;
+    }
+
+    static void delete(Path tree) throws IOException {
+        try (Stream<Path> files = Files.walk(tree)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
     }
 
     Gateway gateway() {
         return gateway;
+    }
+
+    int gatewaysStarted() {
+        return started.size();
     }
 
     boolean isGatewayAlive() {
@@ -196,17 +244,20 @@ final class FixVenue implements AutoCloseable {
     }
 
     Gateway launch(Path settingsFile, String... wrapper) throws IOException {
+        return launch(System.getProperty("java.class.path"), settingsFile, wrapper);
+    }
+
+    Gateway launch(String classPath, Path settingsFile, String... wrapper) throws IOException {
         Path log = directory.resolve("gateway-" + started.size() + ".log");
-        Path logSettings = Files.createDirectories(directory.resolve("logging")); // or it would log every message
-        Files.copy(LOG_SETTINGS, logSettings.resolve("logback.xml"), StandardCopyOption.REPLACE_EXISTING);
         List<String> command = new ArrayList<>(List.of(wrapper));
         command.addAll(List.of(
                 System.getProperty("java.home") + "/bin/java",
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-Ddsfm.log.level=WARN", // or it would log every message
                 "-cp",
-                logSettings + File.pathSeparator + System.getProperty("java.class.path"),
+                classPath,
                 FixGateway.class.getName(),
                 settingsFile.toString()));
         Process process = new ProcessBuilder(command)
@@ -222,6 +273,12 @@ final class FixVenue implements AutoCloseable {
         assertThat(Reply.decode(ByteBuffer.wrap(result.reply())).isAccepted())
                 .as("%s", command)
                 .isTrue();
+    }
+
+    void bar(String trader, boolean isBarred) {
+        Result result = operator.submit(new EntryInput.Bar(caller(trader), isBarred).encode())
+                .join();
+        assertThat(Outcome.decode(ByteBuffer.wrap(result.reply())).isDone()).isTrue();
     }
 
     long traderId(String trader) {

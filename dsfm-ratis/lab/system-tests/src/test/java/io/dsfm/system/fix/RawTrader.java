@@ -16,7 +16,7 @@ import quickfix.Message;
 /** A trader on a plain socket. It sends no heartbeats, confirms nothing, and can drop its connection. */
 final class RawTrader implements AutoCloseable {
 
-    private static final Set<Integer> HEADER = Set.of(34, 35, 49);
+    private static final Set<Integer> HEADER = Set.of(34, 35, 49, 50);
 
     private final String name;
     private final Socket socket;
@@ -88,7 +88,7 @@ final class RawTrader implements AutoCloseable {
         return next;
     }
 
-    private Fields read() throws IOException {
+    Fields read() throws IOException {
         StringBuilder message = new StringBuilder();
         while (message.length() < 8 || !message.substring(message.length() - 8).matches("\00110=\\d{3}\001")) {
             int next = in.read();
@@ -101,6 +101,17 @@ final class RawTrader implements AutoCloseable {
     /** Returns whatever arrives until the gateway closes the connection. */
     String readToEnd() throws IOException {
         return new String(in.readAllBytes(), ISO_8859_1);
+    }
+
+    /** Resets the sequence numbers on the open connection, and returns the gateway's Logon. */
+    Fields resetAgain() throws IOException {
+        nextSequence = 1;
+        send("35=A 98=0 141=Y 108=30 554=" + FixVenue.password(name));
+        Fields next = read();
+        while (!next.has("35=A")) {
+            next = read();
+        }
+        return next;
     }
 
     /** Ends the connection without a Logout, and waits until the gateway has noticed. */

@@ -1,12 +1,12 @@
 package io.dsfm.sample.matching.fix;
 
-/** Why the gateway stops. It halts at once, as in a crash, so that it acts on nothing that is not in the journal. */
+/** Why the gateway stops. It halts at once, as in a crash, which loses nothing. */
 enum Exit {
-    /** The disk, the port or the session with the group has failed. Once that is repaired, a restart loses nothing. */
+    /** The disk or the port has failed. */
     FAILED(1),
-    /** The command line, the settings or the gateway's permissions are wrong. */
+    /** The command line, the settings, the engine's version or the gateway's permissions are wrong. */
     MISCONFIGURED(2),
-    /** The journal is damaged or does not match the group, so a restart will not help. */
+    /** A trader has orders that the group cannot report, or an old journal cannot be imported. A restart will not help. */
     INCONSISTENT(3);
 
     private final int code;

@@ -1,8 +1,5 @@
 package io.dsfm.sample.matching.fix;
 
-import static java.util.Objects.requireNonNull;
-
-import java.util.Map;
 import quickfix.ApplicationAdapter;
 import quickfix.FieldNotFound;
 import quickfix.IncorrectTagValue;
@@ -12,16 +9,18 @@ import quickfix.Session;
 import quickfix.SessionID;
 import quickfix.UnsupportedMessageType;
 import quickfix.field.HeartBtInt;
+import quickfix.field.MsgSeqNum;
 import quickfix.field.MsgType;
+import quickfix.field.ResetSeqNumFlag;
 import quickfix.field.TestReqID;
 
 /** Passes QuickFIX/J's callbacks to the sessions. None of them waits for the group or for a trader. */
 final class FixAdapter extends ApplicationAdapter {
 
-    private final Map<SessionID, FixSession> sessions;
+    private final Sessions sessions;
     private final RequestParser parser;
 
-    FixAdapter(Map<SessionID, FixSession> sessions, RequestParser parser) {
+    FixAdapter(Sessions sessions, RequestParser parser) {
         this.sessions = sessions;
         this.parser = parser;
     }
@@ -45,11 +44,16 @@ final class FixAdapter extends ApplicationAdapter {
         if (type.equals(MsgType.LOGON) && message.getInt(HeartBtInt.FIELD) == 0) {
             throw new RejectLogon("HeartBtInt must be positive, so that a dead connection is detected");
         }
-        if (type.equals(MsgType.RESEND_REQUEST) && session(id).hasResentTooMuch()) {
+        if (type.equals(MsgType.LOGON)) {
+            boolean resets = message.isSetField(ResetSeqNumFlag.FIELD) && message.getBoolean(ResetSeqNumFlag.FIELD);
+            session(id).onLogonRequest(sequenceOf(message), resets);
+        }
+        // One thread of QuickFIX/J serves all traders, and a short ResendRequest can cost it thousands of reports.
+        if (type.equals(MsgType.RESEND_REQUEST) && session(id).store.resentMessages() > 2 * SessionStore.RESENDABLE) {
             throw new RejectLogon("too many ResendRequests on one connection"); // QuickFIX/J logs the trader out
         }
         if (type.equals(MsgType.HEARTBEAT) && message.isSetField(TestReqID.FIELD)) {
-            session(id).onHeartbeat(message.getString(TestReqID.FIELD));
+            session(id).reports.onHeartbeat(message.getString(TestReqID.FIELD));
         }
     }
 
@@ -57,11 +61,15 @@ final class FixAdapter extends ApplicationAdapter {
     public void fromApp(Message message, SessionID id) throws FieldNotFound, IncorrectTagValue, UnsupportedMessageType {
         // Rejecting a reject could go on forever.
         if (!message.getHeader().getString(MsgType.FIELD).equals(MsgType.BUSINESS_MESSAGE_REJECT)) {
-            session(id).onRequest(parser.parse(message));
+            session(id).onRequest(parser.parse(message), sequenceOf(message));
         }
     }
 
+    private static int sequenceOf(Message message) throws FieldNotFound {
+        return message.getHeader().getInt(MsgSeqNum.FIELD);
+    }
+
     private FixSession session(SessionID id) {
-        return requireNonNull(sessions.get(id));
+        return sessions.of(id);
     }
 }

@@ -1,228 +1,242 @@
 package io.dsfm.sample.matching.fix;
 
-import java.io.IOException;
-import java.time.Duration;
-import java.util.Calendar;
-import java.util.Collection;
-import java.util.Date;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.IntFunction;
-import quickfix.InvalidMessage;
+import io.dsfm.sample.matching.fix.SessionStore.Received;
+import io.dsfm.sample.matching.orderentry.AccountView;
+import io.dsfm.sample.matching.orderentry.Grant;
+import io.dsfm.sample.matching.orderentry.Outcome;
+import io.dsfm.sample.matching.orderentry.Request;
+import io.dsfm.sample.matching.orderentry.Step;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import quickfix.Message;
-import quickfix.MessageStore;
-import quickfix.MessageUtils;
+import quickfix.RejectLogon;
 import quickfix.Session;
-import quickfix.SystemTime;
+import quickfix.field.BusinessRejectReason;
+import quickfix.field.BusinessRejectRefID;
 import quickfix.field.MsgType;
-import quickfix.field.PossResend;
+import quickfix.field.RefMsgType;
+import quickfix.field.RefSeqNum;
+import quickfix.field.Text;
 
 /**
- * Sends one trader's reports, and is QuickFIX/J's message store for that session. QuickFIX/J stores a message and advances
- * a sequence number in separate calls. Here, one journal entry does both.
+ * One trader's FIX session. It turns what happens on the connection into steps for the group, in order.
  *
- * <p>Threading: one thread sends reports, and QuickFIX/J's threads call the store.
+ * <p>Threading: QuickFIX/J's threads call the methods whose names start with "on", which pass their work to the loop. All
+ * others run on the loop's thread.
  */
-final class FixSession implements MessageStore {
-
-    /** A TestReqID with this prefix asks the trader to confirm the reports below the number that follows. */
-    private static final String CONFIRM = "reports-";
+final class FixSession {
 
     private static final int MAX_BACKLOG = 100_000;
-    /** Sessions take turns, so a burst for one trader does not stall the others. */
-    private static final int REPORTS_PER_TURN = 100;
-    /** A gap fill can swallow a TestRequest or its answer. */
-    private static final long ASK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final Settings.Account account;
-    private final String caller;
-    private final Journal journal;
+    final Settings.Account account;
+    final SessionStore store;
+    final ReportSender reports;
 
-    /** Ahead of the journal until this session's next entry. If it is lost, the trader resends or fills the gap. */
-    private volatile int nextTarget;
-    /** The number of the report that is being sent. */
-    private long sending;
+    private final Loop loop;
+    private final StepQueue steps;
+    private final AtomicInteger unansweredRequests = new AtomicInteger();
 
-    /** On this connection. */
-    private int resentReports;
+    /** False while the gateway may not act for the trader. */
+    private boolean isAttached;
 
-    private long askedEnd;
-    private long askedNanos;
+    private boolean isConnected;
+    /** The first Logon of this turn. Earlier requests may have been queued in a gateway that has died. */
+    private volatile @Nullable Received firstLogon;
+    /** Whether the store knows which reports an earlier gateway may have sent. */
+    private boolean knowsSeenReports;
 
-    FixSession(Settings.Account account, Journal journal) {
+    private long recordedConfirmedEnd;
+    private boolean isRecordingConfirmation;
+    private long dayEndNanos;
+
+    /* The steps that the group has refused for lack of permission, which may return. */
+    private boolean owesDisconnect;
+    private boolean owesDay;
+    private boolean owesLogon;
+
+    FixSession(Settings.Account account, SessionStore store, GroupLink link, Grant grant, Loop loop) {
         this.account = account;
-        this.journal = journal;
-        caller = account.caller();
-        if (journal.read(state -> !state.traders.containsKey(caller))) {
-            reset();
+        this.store = store;
+        this.loop = loop;
+        steps = new StepQueue(link, grant, account.caller(), loop);
+        reports = new ReportSender(account, store, link, loop);
+    }
+
+    /** The group has executed the Attach. */
+    void attach(AccountView view) {
+        store.adopt(view);
+        reports.onEnd(view.reportsEnd());
+        recordedConfirmedEnd = view.confirmedEnd();
+        isAttached = true;
+        long nowMillis = System.currentTimeMillis();
+        setDay(nowMillis, account.day().endNanos(nowMillis));
+        if (isConnected) {
+            logOn();
         }
-        nextTarget = journal.read(state -> state.outbox(caller).nextTargetSequence);
+    }
+
+    /** Refuses a Logon that continues sequence numbers which the gateway does not have. */
+    void onLogonRequest(int sequence, boolean resets) throws RejectLogon {
+        if (store.needsReset() && !resets) {
+            if (sequence != 1) {
+                throw new RejectLogon("the gateway has changed, so log on with ResetSeqNumFlag=Y; no report is lost");
+            }
+            store.reset(); // refused Logons have used up numbers
+        }
+        if (firstLogon == null) {
+            firstLogon = new Received(store.resetMillis(), sequence);
+        }
     }
 
     void onLogon() {
-        resentReports = 0;
-        append(target -> new Entry.LoggedOn(caller, target, account.cancelOnDisconnect()));
+        loop.execute(this::logOn);
+    }
+
+    private void logOn() {
+        isConnected = true;
+        reports.setOpen(knowsSeenReports);
+        submit(new Step.Logon(account.cancelOnDisconnect()), outcome -> {
+            owesLogon = !outcome.isDone();
+            if (outcome.isDone() && !knowsSeenReports) {
+                // A fenced gateway may have gone on sending reports until the trader left it.
+                store.assumeSeen(outcome.value());
+                knowsSeenReports = true;
+            }
+            reports.onEnd(outcome.value());
+            reports.setOpen(isConnected && knowsSeenReports);
+        });
     }
 
     void onDisconnect() {
-        append(target -> new Entry.Disconnected(caller, target));
+        loop.execute(() -> {
+            isConnected = false;
+
+            reports.setOpen(false);
+            if (account.cancelOnDisconnect()) {
+                steps.withdraw();
+            }
+            submitDisconnect();
+        });
     }
 
-    /** QuickFIX/J counts a message only after its callback, which would be too late. */
-    void onRequest(Request request) {
-        if (journal.read(state -> state.trader(caller).backlog()) >= MAX_BACKLOG) {
+    private void submitDisconnect() {
+        submit(new Step.Disconnect(), outcome -> owesDisconnect = isAttached && !outcome.isDone());
+    }
+
+    void onRequest(Request request, int sequence) {
+        if (unansweredRequests.get() + reports.backlog() >= MAX_BACKLOG) {
             // QuickFIX/J answers with a BusinessMessageReject: application not available.
-            throw new IllegalStateException("too many requests and reports are waiting: caller=" + caller);
+            throw new IllegalStateException("too many requests and reports are waiting: caller=" + account.caller());
         }
-        append(target -> new Entry.Received(caller, target + 1, request));
+        unansweredRequests.incrementAndGet();
+        Received received = store.onRequest(sequence);
+        loop.execute(() -> execute(request, received));
     }
 
-    void onHeartbeat(String testRequestId) {
-        if (testRequestId.matches(CONFIRM + "\\d{1,18}")) {
-            long reportsEnd = Long.parseLong(testRequestId.substring(CONFIRM.length()));
-            append(target -> new Entry.Confirmed(caller, target + 1, reportsEnd));
-        }
+    private void execute(Request request, Received received) {
+        checkDay();
+        submitOwedSteps();
+        boolean isWithdrawn = account.cancelOnDisconnect() && (!isConnected || precedesFirstLogon(received));
+        submit(new Step.Execute(request, received.resetMillis(), received.sequence(), isWithdrawn), outcome -> {
+            if (!outcome.isDone()) {
+                rejectAsNotPermitted(request, received);
+            }
+            store.onAnswered(received);
+            unansweredRequests.decrementAndGet();
+        });
     }
 
-    /** One thread of QuickFIX/J serves all traders, and a short ResendRequest can cost it thousands of reports. */
-    boolean hasResentTooMuch() {
-        return resentReports > 2 * Outbox.RESENDABLE;
+    private boolean precedesFirstLogon(Received received) {
+        Received logon = firstLogon;
+        return logon != null && logon.resetMillis() == received.resetMillis() && received.sequence() < logon.sequence();
     }
 
-    /** Keeps a reset from coming between reading the sequence number and storing it. */
-    private void append(IntFunction<Entry> withNextTarget) {
-        synchronized (journal) {
-            journal.append(withNextTarget.apply(nextTarget));
+    /** Without the group, the gateway knows no order's state, so only a new order gets an ExecutionReport. */
+    private void rejectAsNotPermitted(Request request, Received received) {
+        Message reject;
+        if (request.kind() == Request.Kind.NEW) {
+            reject = ReportSender.messageOf(request.rejection(UUID.randomUUID().toString(), "not permitted"));
+        } else {
+            reject = new Message();
+            reject.getHeader().setString(MsgType.FIELD, MsgType.BUSINESS_MESSAGE_REJECT);
+            reject.setInt(RefSeqNum.FIELD, received.sequence());
+            reject.setString(RefMsgType.FIELD, RequestParser.messageTypeOf(request.kind()));
+            reject.setString(BusinessRejectRefID.FIELD, request.clOrdId());
+            reject.setInt(BusinessRejectReason.FIELD, BusinessRejectReason.NOT_AUTHORIZED);
+            reject.setString(Text.FIELD, "not permitted");
         }
-    }
-
-    /** Returns what to send now, if anything. Runs under the journal's monitor, and the result runs outside it. */
-    Optional<Runnable> due(State state) {
-        Outbox outbox = state.outbox(caller);
-        if (!outbox.isConnected) {
-            return Optional.empty();
-        }
-        List<String> reports = outbox.sendable(REPORTS_PER_TURN);
-        long first = outbox.nextToSend();
-        long seenEnd = outbox.seenEnd;
-        boolean mayAsk = outbox.nextToConfirm >= askedEnd || System.nanoTime() - askedNanos > ASK_AGAIN_NANOS;
-        if (reports.isEmpty() && !(mayAsk && outbox.nextToConfirm < first)) {
-            return Optional.empty();
-        }
-        return Optional.of(() -> send(reports, first, seenEnd, mayAsk));
-    }
-
-    private void send(List<String> reports, long first, long seenEnd, boolean asks) {
         Session session = Session.lookupSession(account.session());
-        if (session == null) {
-            return; // the gateway is stopping
+        if (session != null) {
+            store.prepare(SessionStore.UNNUMBERED);
+            session.send(reject);
         }
-        sending = first;
-        for (String text : reports) {
-            Message report = parse(text);
-            if (sending < seenEnd) {
-                report.getHeader().setBoolean(PossResend.FIELD, true);
+    }
+
+    /** Does what is due by time, and tries again whatever has failed. */
+    void tick() {
+        submitOwedSteps();
+        checkDay();
+        recordConfirmation();
+        steps.resume();
+        reports.send();
+    }
+
+    private void submitOwedSteps() {
+        if (!isAttached || !steps.isEmpty()) {
+            return;
+        }
+        if (owesDisconnect) {
+            submitDisconnect();
+        }
+        if (owesDay) {
+            setDay(System.currentTimeMillis(), dayEndNanos);
+        }
+        if (owesLogon && isConnected) {
+            logOn();
+        }
+    }
+
+    /** Returns whether the group has executed everything. */
+    boolean tryDrain() {
+        recordConfirmation();
+        steps.resume();
+        return steps.isEmpty();
+    }
+
+    private void recordConfirmation() {
+        long confirmedEnd = store.confirmedEnd();
+        if (confirmedEnd > recordedConfirmedEnd && !isRecordingConfirmation) {
+            isRecordingConfirmation = true;
+            recordedConfirmedEnd = confirmedEnd;
+            submit(new Step.Confirm(confirmedEnd), outcome -> isRecordingConfirmation = false);
+        }
+    }
+
+    private void checkDay() {
+        long nowMillis = System.currentTimeMillis();
+        if (dayEndNanos != Step.Day.ENDLESS && TimeUnit.MILLISECONDS.toNanos(nowMillis) >= dayEndNanos) {
+            long endNanos = account.day().endNanos(nowMillis);
+            if (endNanos != dayEndNanos) {
+                setDay(nowMillis, endNanos);
             }
-            if (!session.send(report)) {
-                return;
-            }
-            sending++;
-        }
-        if (asks) {
-            askedEnd = sending;
-            askedNanos = System.nanoTime();
-            session.generateTestRequest(CONFIRM + sending);
         }
     }
 
-    private static Message parse(String report) {
-        try {
-            return new Message(report, false);
-        } catch (InvalidMessage e) {
-            throw new IllegalStateException("the gateway has built an invalid report", e);
+    private void setDay(long nowMillis, long endNanos) {
+        dayEndNanos = endNanos;
+        submit(
+                new Step.Day(TimeUnit.MILLISECONDS.toNanos(nowMillis), endNanos),
+                outcome -> owesDay = !outcome.isDone());
+    }
+
+    private void submit(Step step, Consumer<Outcome> onEnd) {
+        if (isAttached) {
+            steps.add(step, onEnd);
+        } else {
+            onEnd.accept(Outcome.of(Outcome.Status.NOT_PERMITTED));
         }
-    }
-
-    /** QuickFIX/J sends the message only if this returns. */
-    @Override
-    public boolean set(int sequence, String message) throws IOException {
-        String type = MessageUtils.getStringField(message, MsgType.FIELD);
-        boolean isReport = type.equals(MsgType.EXECUTION_REPORT) || type.equals(MsgType.ORDER_CANCEL_REJECT);
-        synchronized (journal) {
-            Outbox outbox = journal.read(state -> state.outbox(caller));
-            boolean isStale = isReport && (!outbox.isConnected || outbox.nextToSend() != sending);
-            if (isStale || sequence != outbox.nextSenderSequence) {
-                throw new IOException("not sent, because the session has just been disconnected or reset");
-            }
-            journal.append(isReport ? new Entry.ReportSent(caller, message) : new Entry.OtherSent(caller, nextTarget));
-        }
-        return true;
-    }
-
-    @Override
-    public void get(int first, int last, Collection<String> messages) {
-        if (first <= last) {
-            journal.read(state -> messages.addAll(state.outbox(caller)
-                    .resendable
-                    .subMap(first, true, last, true)
-                    .values()));
-            resentReports += messages.size();
-        }
-    }
-
-    @Override
-    public int getNextSenderMsgSeqNum() {
-        return journal.read(state -> state.outbox(caller).nextSenderSequence);
-    }
-
-    @Override
-    public void incrNextSenderMsgSeqNum() {
-        // set() has done it
-    }
-
-    @Override
-    public void setNextSenderMsgSeqNum(int next) throws IOException {
-        throw new IOException("the sequence number can only be reset: next=" + next);
-    }
-
-    @Override
-    public int getNextTargetMsgSeqNum() {
-        return nextTarget;
-    }
-
-    @Override
-    public void incrNextTargetMsgSeqNum() {
-        synchronized (journal) {
-            setNextTargetMsgSeqNum(nextTarget + 1);
-        }
-    }
-
-    @Override
-    public void setNextTargetMsgSeqNum(int next) {
-        nextTarget = next;
-    }
-
-    @Override
-    @SuppressWarnings("JavaUtilDate") // QuickFIX/J's interface
-    public Date getCreationTime() {
-        return new Date(journal.<Long>read(state -> state.outbox(caller).resetMillis));
-    }
-
-    @Override
-    public Calendar getCreationTimeCalendar() {
-        return SystemTime.getUtcCalendar(getCreationTime());
-    }
-
-    @Override
-    public void reset() {
-        synchronized (journal) {
-            journal.append(new Entry.Reset(caller, System.currentTimeMillis()));
-            nextTarget = 1;
-        }
-    }
-
-    @Override
-    public void refresh() {
-        // no other process writes the journal
     }
 }

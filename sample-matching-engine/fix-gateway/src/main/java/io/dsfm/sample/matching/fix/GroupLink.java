@@ -1,256 +1,218 @@
 package io.dsfm.sample.matching.fix;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
-
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.IndeterminateException;
 import io.dsfm.ratis.client.NotPermittedException;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.ResultStream;
-import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.client.SubmitOptions;
-import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
-import io.dsfm.ratis.wire.SocketTransport;
-import io.dsfm.sample.matching.domain.Answer;
-import io.dsfm.sample.matching.domain.Cancel;
 import io.dsfm.sample.matching.domain.EventType;
-import io.dsfm.sample.matching.domain.Query;
-import io.dsfm.sample.matching.fix.State.Position;
-import io.dsfm.sample.matching.fix.Trader.Pending;
-import io.dsfm.statemachine.Recipient;
+import io.dsfm.sample.matching.orderentry.AccountView;
+import io.dsfm.sample.matching.orderentry.EntryInput;
+import io.dsfm.sample.matching.orderentry.OrderEntryMachine;
+import io.dsfm.sample.matching.orderentry.Outcome;
+import io.dsfm.sample.matching.orderentry.Outcome.Status;
+import io.dsfm.sample.matching.orderentry.Ticks;
+import io.dsfm.statemachine.Audience;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gateway's one client and one result stream. Only the stream tells what became of a command, because only the stream
- * can be read again after a crash.
+ * The gateway's one client of the group. It turns every failure of an input into an {@link Outcome}.
  *
- * <p>Threading: one thread submits, one reads the stream, and one handles failed commands. Nothing runs on DSFM's threads.
+ * <p>Threading: thread-safe. Futures complete on the client's thread, which must not be blocked.
  */
 final class GroupLink {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupLink.class);
 
-    /** A command waits out any outage. */
+    /** An input waits out any outage. */
     private static final Duration NO_DEADLINE = Duration.ofDays(365);
 
     private static final Duration QUERY_DEADLINE = Duration.ofSeconds(10);
-    /** How often the position is stored while no trader has events, to keep it within the stream's retention. */
-    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
-
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
     private static final int WINDOW = 4_096;
-    private static final int EVENTS_PER_ENTRY = 256;
-    /** The engine rejects this command, so it only marks a place in the stream. */
-    private static final byte[] BARRIER = new Cancel(Order.NO_ID, Cancel.ALL).encode();
-
-    private static final ResultFilter ORDER_EVENTS = ResultFilter.DELEGATED.withEventTypes(Set.of(
-            EventType.ACCEPTED.code(),
-            EventType.OWN_FILL.code(),
-            EventType.REPLACED.code(),
-            EventType.CANCELLED.code(),
-            EventType.REJECTED.code()));
 
     private final Settings settings;
-    private final Journal journal;
     private final GroupClient client;
-    /** The delay paces the retries of a mass cancel. */
-    private final Executor failures =
-            CompletableFuture.delayedExecutor(1, SECONDS, Executors.newSingleThreadExecutor());
+    private final CompletableFuture<String> lost = new CompletableFuture<>();
 
-    /** The number of the last command that this process has submitted. */
-    private long lastSubmitted;
+    private volatile long lastSequence;
+    private volatile boolean isFenced;
 
-    GroupLink(Settings settings, Journal journal) {
+    GroupLink(Settings settings) {
         this.settings = settings;
-        this.journal = journal;
         client = GroupClient.connect(ClientOptions.builder(settings.nodes)
-                .groupId(position().groupId())
-                .clientId(journal.read(state -> state.clientId))
                 .window(WINDOW)
                 .deadline(NO_DEADLINE)
                 .tls(settings.tls)
                 .build());
     }
 
-    /** Returns once the journal has every result of earlier processes, and commands are being submitted. */
-    void start() throws InterruptedException {
-        settings.accounts.values().forEach(account -> checkTrader(account.caller()));
-        long barrier = submitBarrier();
-        if (position().nextSequence() == State.NO_SEQUENCE) {
-            journal.append(new Entry.Results(List.of(), new Position("", barrier, null)));
-        } else if (barrier < position().nextSequence()) {
-            throw Exit.INCONSISTENT.halt("the group has lost results that are in the journal: sequence=" + barrier
-                    + ", expected: at least " + position().nextSequence());
-        }
-        ResultStream stream = openStream();
-        FixGateway.repeat("results", () -> readResults(stream));
-        awaitResult(barrier);
-        FixGateway.repeat("commands", this::submitCommands);
-    }
-
-    /** Refuses to start if a fill of this trader would go unreported. */
-    private void checkTrader(String caller) {
-        Answer answer = queryOpenOrders(caller);
-        if (answer == null) {
-            if (journal.read(state -> state.trader(caller).hasOrders())) {
-                throw Exit.MISCONFIGURED.halt("the stream would hide the fills of a trader with open orders: caller="
-                        + caller + "; let the gateway act for it with the right 'query', or remove its session");
+    /** Submits in the gateway's own name. */
+    CompletableFuture<Outcome> submit(EntryInput input) {
+        return submit(input, SubmitOptions.DEFAULT).thenApply(outcome -> {
+            if (outcome.status() == Status.NOT_PERMITTED) {
+                throw Exit.MISCONFIGURED.halt("cannot use the group: the gateway needs a name with the right 'submit'");
             }
-            LOG.warn("the gateway may not act for a trader, so its orders will be rejected: caller={}", caller);
-        } else if (!(answer instanceof Answer.OpenOrders open)) {
-            throw Exit.MISCONFIGURED.halt("the group must run version 4 or later of the matching engine");
-        } else if (!open.orders().isEmpty()
-                && journal.read(state -> state.trader(caller).isNew())) {
-            throw Exit.INCONSISTENT.halt("a trader has open orders that are not in the journal: caller=" + caller
-                    + "; start the gateway that placed them, or have an operator cancel them");
-        }
+            return outcome;
+        });
     }
 
-    /** Returns null if the gateway may not act for the caller. */
-    private @Nullable Answer queryOpenOrders(String caller) {
+    /** A refusal that may pass gives {@link Status#OUT_OF_ORDER}, because the remedy is the same. */
+    CompletableFuture<Outcome> submit(String caller, EntryInput.ForTrader input) {
+        return submit(input, SubmitOptions.DEFAULT.onBehalfOf(caller));
+    }
+
+    private CompletableFuture<Outcome> submit(EntryInput input, SubmitOptions options) {
+        return client.submit(input.encode(), options).handle((result, failure) -> {
+            if (failure != null) {
+                return Outcome.of(statusOf(causeOf(failure)));
+            }
+            lastSequence = Math.max(lastSequence, result.sequence());
+            Outcome outcome = Outcome.decode(requireOrderEntry(result.reply()));
+            if (outcome.status() == Status.FENCED) {
+                isFenced = true;
+                lose("another gateway has taken over");
+            }
+            return outcome;
+        });
+    }
+
+    private Status statusOf(Throwable failure) {
+        if (failure instanceof NotPermittedException) {
+            return Status.NOT_PERMITTED;
+        }
+        if (failure instanceof RefusedException refused && !isLost()) {
+            LOG.debug("an input was refused: {}", refused.getMessage());
+            return Status.OUT_OF_ORDER;
+        }
+        if (failure instanceof IndeterminateException && !isLost()) {
+            return Status.UNKNOWN;
+        }
+        lose("the session with the group has ended: " + failure.getMessage());
+        return Status.FENCED;
+    }
+
+    /** The sequence of the latest result that this process has got. */
+    long lastSequence() {
+        return lastSequence;
+    }
+
+    /** The view is null if the group has not answered in time, or if the query is not permitted. */
+    record Fetched(@Nullable AccountView view, boolean isPermitted) {}
+
+    CompletableFuture<Fetched> account(String caller, long firstReport) {
+        return client.queryOnBehalfOf(caller, AccountView.query(firstReport), QUERY_DEADLINE)
+                .handle((answer, failure) -> failure == null
+                        ? new Fetched(AccountView.decode(requireOrderEntry(answer)), true)
+                        : new Fetched(null, !(causeOf(failure) instanceof NotPermittedException)));
+    }
+
+    /** Returns the ticks of the symbols that have orders, however long the group takes. */
+    Map<Integer, BigDecimal> ticks() throws InterruptedException {
         while (true) {
             try {
-                byte[] query = new Query.OpenOrders(Query.OpenOrders.OWN, 0, 0).encode();
-                return Answer.decode(ByteBuffer.wrap(
-                        client.queryOnBehalfOf(caller, query, QUERY_DEADLINE).join()));
+                return Ticks.decode(requireOrderEntry(
+                        client.query(Ticks.query(), QUERY_DEADLINE).join()));
             } catch (CompletionException e) {
-                if (e.getCause() instanceof NotPermittedException denied && denied.missing() == Right.DELEGATE) {
-                    return null;
+                if (causeOf(e) instanceof NotPermittedException denied) {
+                    throw Exit.MISCONFIGURED.halt("cannot use the group: " + denied.getMessage());
                 }
-                if (!isTemporary(e.getCause()) && !(e.getCause() instanceof IndeterminateException)) {
-                    throw stop(e.getCause());
-                }
-                LOG.warn("waiting for the group: {}", e.getCause().getMessage());
+                LOG.warn("waiting for the group: {}", causeOf(e).getMessage());
+                pause(RETRY_PAUSE);
             }
         }
     }
 
-    /** Returns a sequence after which no earlier command can be executed, whether of this process or a previous one. */
-    private long submitBarrier() {
-        try {
-            return client.submit(BARRIER).join().sequence();
-        } catch (CompletionException e) {
-            throw stop(e.getCause());
-        }
-    }
-
-    private void awaitResult(long sequence) throws InterruptedException {
-        journal.await(state -> state.position.nextSequence() > sequence);
-    }
-
-    private void submitCommands() throws InterruptedException {
-        for (Pending pending : journal.awaitDurable(this::unsubmitted)) {
-            lastSubmitted = pending.number();
-            client.submit(pending.command(), SubmitOptions.DEFAULT.onBehalfOf(pending.caller()))
-                    .exceptionally(failure -> {
-                        failures.execute(() -> FixGateway.runOrHalt(() -> onFailure(pending, failure)));
-                        return null;
-                    });
-        }
-    }
-
-    private List<Pending> unsubmitted(State state) {
-        if (state.ids.lastCommand() == lastSubmitted) {
-            return List.of();
-        }
-        return state.traders.values().stream()
-                .flatMap(trader -> trader.inFlight().stream())
-                .filter(pending -> pending.number() > lastSubmitted)
-                .sorted(Comparator.comparingLong(Pending::number))
-                .toList();
-    }
-
-    private void onFailure(Pending pending, Throwable failure) throws InterruptedException {
-        boolean isDenied = failure instanceof NotPermittedException;
-        if (isDenied || failure instanceof IndeterminateException) {
-            awaitResult(submitBarrier()); // also halts if it is the gateway that lacks permission, not one trader
-        } else if (!isTemporary(failure)) {
-            throw stop(failure);
-        }
-        LOG.warn("a command has failed: caller={}, cause={}", pending.caller(), failure.getMessage());
-        String why = isDenied ? "not permitted" : "try again later";
-        journal.append(new Entry.Refused(pending.caller(), pending.orderId(), pending.number(), why));
-    }
-
-    private static boolean isTemporary(Throwable failure) {
-        return failure instanceof RefusedException refused
-                && switch (refused.reason()) {
-                    case DEADLINE, OVERLOADED, HEAP_FULL -> true;
-                    default -> false;
-                };
-    }
-
-    private static Error stop(Throwable failure) {
-        Exit exit = failure instanceof NotPermittedException ? Exit.MISCONFIGURED : Exit.FAILED;
-        return exit.halt("cannot use the group: " + failure.getMessage());
-    }
-
-    private ResultStream openStream() {
-        Position position = position();
-        StreamOptions options = StreamOptions.builder(settings.nodes)
-                .groupId(position.groupId())
-                .from(position.nextSequence())
-                .filter(ORDER_EVENTS)
+    /** Opens the stream of these events for all traders that the gateway may act for. */
+    ResultStream openStream(long firstSequence, EventType... types) {
+        Set<Integer> codes = Stream.of(types).map(EventType::code).collect(Collectors.toSet());
+        return ResultStream.open(StreamOptions.builder(settings.nodes)
+                .from(firstSequence)
+                .filter(ResultFilter.DELEGATED.withEventTypes(codes))
                 .source(StreamOptions.Source.LEADER)
                 .tls(settings.tls)
-                .build();
-        return ResultStream.open(options, SocketTransport.INSTANCE, position.chainDigest(), () -> {});
+                .build());
     }
 
-    private void readResults(ResultStream stream) throws InterruptedException {
-        List<Entry.Addressed> events = new ArrayList<>();
+    /** Returns the caller that an event about an order is for, or an empty string. */
+    static String ownerOf(StreamResult.Event event) {
+        Audience audience = event.audience();
+        return audience == null || audience.recipients().isEmpty()
+                ? ""
+                : audience.recipients().get(0).caller();
+    }
+
+    /** Ends this turn as the gateway. The first reason counts. */
+    void lose(String why) {
+        lost.complete(why);
+    }
+
+    /** Whether the lease was lost to another process. */
+    boolean isFenced() {
+        return isFenced;
+    }
+
+    boolean isLost() {
+        return lost.isDone();
+    }
+
+    /** Waits for the time to pass. Like {@link #await}, it throws as soon as the lease is lost. */
+    void pause(Duration time) throws InterruptedException {
         try {
-            StreamResult result = stream.take(IDLE_INTERVAL);
-            while (result != null) {
-                addEvents(result, events);
-                result = events.size() < EVENTS_PER_ENTRY ? stream.take(Duration.ZERO) : null;
-            }
-        } catch (StreamEndedException e) {
-            boolean isRefused = e.reason() == StreamEndedException.Reason.REFUSED;
-            throw (isRefused ? Exit.MISCONFIGURED : Exit.INCONSISTENT).halt("cannot report fills: " + e.getMessage());
-        }
-        Position reached = positionOf(stream);
-        if (reached.nextSequence() > position().nextSequence()) {
-            journal.append(new Entry.Results(events, reached));
+            throw new LeaseLostException(lost.get(time.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (TimeoutException e) {
+            // the lease has lasted
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
         }
     }
 
-    private static void addEvents(StreamResult result, List<Entry.Addressed> events) {
-        for (StreamResult.Event event : result.events()) {
-            for (Recipient owner : event.audience() == null
-                    ? List.<Recipient>of()
-                    : event.audience().recipients()) {
-                events.add(new Entry.Addressed(owner.caller(), result.timestampNanos(), event.type(), event.payload()));
-            }
+    /** @throws LeaseLostException if that happens first */
+    <T> T await(CompletableFuture<T> future) {
+        if (!future.isDone()) {
+            CompletableFuture.anyOf(future, lost).join();
         }
+        if (isLost()) {
+            throw new LeaseLostException(lost.join());
+        }
+        return future.join();
     }
 
-    /** The stream may skip filtered results between two calls. */
-    private static Position positionOf(ResultStream stream) {
-        while (true) {
-            Position position = new Position(stream.groupId(), stream.nextSequence(), stream.chainDigest());
-            if (position.nextSequence() == stream.nextSequence()) {
-                return position;
-            }
-        }
+    void close() {
+        lose("the gateway is stopping");
+        client.close();
     }
 
-    private Position position() {
-        return journal.read(state -> state.position);
+    private static ByteBuffer requireOrderEntry(byte[] reply) {
+        ByteBuffer bytes = ByteBuffer.wrap(reply);
+        if (!EntryInput.isOrderEntry(bytes)) {
+            throw Exit.MISCONFIGURED.halt("the group must run version " + OrderEntryMachine.VERSION
+                    + " or later of the matching engine; upgrade its nodes, and run 'dsfm activate "
+                    + OrderEntryMachine.VERSION + "'");
+        }
+        return bytes;
+    }
+
+    private static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

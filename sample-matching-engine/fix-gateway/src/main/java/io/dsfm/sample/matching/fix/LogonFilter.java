@@ -5,13 +5,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.mina.core.buffer.IoBuffer;
 import org.apache.mina.core.filterchain.IoFilterAdapter;
 import org.apache.mina.core.filterchain.IoFilterChain;
 import org.apache.mina.core.session.IdleStatus;
 import org.apache.mina.core.session.IoSession;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import quickfix.InvalidMessage;
@@ -37,12 +38,12 @@ final class LogonFilter extends IoFilterAdapter {
     /** QuickFIX/J would buffer a message of any length. */
     private static final int MAX_MESSAGE_BYTES = 128 << 10;
 
-    private final Map<SessionID, Settings.Account> accounts;
+    private final Function<SessionID, Settings.@Nullable Account> accounts;
     private final BooleanSupplier isOpen;
 
     private int bytesSinceMessage;
 
-    LogonFilter(Map<SessionID, Settings.Account> accounts, BooleanSupplier isOpen) {
+    LogonFilter(Function<SessionID, Settings.@Nullable Account> accounts, BooleanSupplier isOpen) {
         this.accounts = accounts;
         this.isOpen = isOpen;
     }
@@ -97,15 +98,18 @@ final class LogonFilter extends IoFilterAdapter {
     /** Passwords are long and random, so a slow, salted hash would add nothing. */
     private boolean isAuthentic(String logon, String password) throws NoSuchAlgorithmException {
         SessionID id = MessageUtils.getReverseSessionID(logon);
-        Settings.Account account = accounts.get(id);
+        Settings.Account account = accounts.apply(id);
         byte[] hash = MessageDigest.getInstance("SHA-256").digest(password.getBytes(ISO_8859_1));
         if (account == null || !MessageDigest.isEqual(hash, account.passwordSha256())) {
             return false;
         }
+        Session session = Session.lookupSession(account.session());
+        if (session == null) {
+            return false; // the gateway is stopping
+        }
         try {
             // If a CompID is repeated, QuickFIX/J picks the session by the last one.
-            return id.equals(
-                    MessageUtils.getReverseSessionID(MessageSessionUtils.parse(Session.lookupSession(id), logon)));
+            return id.equals(MessageUtils.getReverseSessionID(MessageSessionUtils.parse(session, logon)));
         } catch (InvalidMessage e) {
             return false;
         }

@@ -3,8 +3,13 @@ package io.dsfm.sample.matching.fix;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.TimeInForce;
-import io.dsfm.sample.matching.fix.Request.Kind;
-import io.dsfm.sample.matching.fix.Request.Problem;
+import io.dsfm.sample.matching.orderentry.FixText;
+import io.dsfm.sample.matching.orderentry.Instrument;
+import io.dsfm.sample.matching.orderentry.Labels;
+import io.dsfm.sample.matching.orderentry.Request;
+import io.dsfm.sample.matching.orderentry.Request.Kind;
+import io.dsfm.sample.matching.orderentry.Request.Problem;
+import io.dsfm.sample.matching.orderentry.Terms;
 import java.math.BigDecimal;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +21,7 @@ import quickfix.FieldNotFound;
 import quickfix.IncorrectTagValue;
 import quickfix.Message;
 import quickfix.UnsupportedMessageType;
+import quickfix.field.Account;
 import quickfix.field.ClOrdID;
 import quickfix.field.DeliverToCompID;
 import quickfix.field.MsgType;
@@ -39,17 +45,14 @@ import quickfix.field.Symbol;
  */
 record RequestParser(Map<String, Instrument> instruments, DataDictionary dictionary) {
 
-    /** Bounds what the gateway keeps of a request. */
-    private static final int MAX_FIELD_CHARS = 255;
-
-    /** The fields of an order that the gateway acts on. */
+    /** The fields of an order that the gateway acts on or repeats. */
     private static final Set<String> USED =
-            names("ClOrdID OrigClOrdID OrderID Symbol Side OrdType TimeInForce OrderQty Price");
+            names("ClOrdID OrigClOrdID OrderID Account Symbol Side OrdType TimeInForce OrderQty Price");
 
     /** These only describe the instrument or the parties. Any other field could change the meaning of an order. */
     private static final Set<String> IGNORED = names("""
             SecurityID SecurityIDSource NoSecurityAltID SecurityType SecurityDesc SecurityExchange CFICode Product
-            Currency ExDestination Account AcctIDSource AccountType NoPartyIDs OrderCapacity CustOrderCapacity
+            Currency ExDestination AcctIDSource AccountType NoPartyIDs OrderCapacity CustOrderCapacity
             OrderRestrictions SolicitedFlag SecondaryClOrdID ComplianceID HandlInst TransactTime OrigOrdModTime
             TradeDate Text EncodedTextLen EncodedText
             """);
@@ -69,7 +72,7 @@ record RequestParser(Map<String, Instrument> instruments, DataDictionary diction
         Kind kind = kind(message.getHeader().getString(MsgType.FIELD));
         for (Field<?> field : message) {
             boolean isIgnored = IGNORED.contains(nameOf(field.getTag()));
-            if (!isIgnored && field.getObject().toString().length() > MAX_FIELD_CHARS) {
+            if (!isIgnored && field.getObject().toString().length() > FixText.MAX_VALUE_CHARS) {
                 throw new IncorrectTagValue(field.getTag());
             }
         }
@@ -85,13 +88,30 @@ record RequestParser(Map<String, Instrument> instruments, DataDictionary diction
                 message.getString(ClOrdID.FIELD),
                 optional(message, OrigClOrdID.FIELD),
                 optional(message, OrderID.FIELD),
-                message.getString(Symbol.FIELD),
-                message.getChar(quickfix.field.Side.FIELD),
+                labels(message, kind),
                 optional(message, OrdStatusReqID.FIELD),
                 optional(message.getHeader(), PossDupFlag.FIELD).equals("Y")
                         || optional(message.getHeader(), PossResend.FIELD).equals("Y"),
                 terms,
                 problem);
+    }
+
+    /** FIX takes an order without a TimeInForce as a Day order. */
+    private static Labels labels(Message message, Kind kind) throws FieldNotFound {
+        return new Labels(
+                message.getString(Symbol.FIELD),
+                String.valueOf(message.getChar(quickfix.field.Side.FIELD)),
+                optional(message, Account.FIELD),
+                message.getOptionalString(quickfix.field.TimeInForce.FIELD).orElse(kind == Kind.NEW ? "0" : ""));
+    }
+
+    static String messageTypeOf(Kind kind) {
+        return switch (kind) {
+            case NEW -> MsgType.NEW_ORDER_SINGLE;
+            case CANCEL -> MsgType.ORDER_CANCEL_REQUEST;
+            case REPLACE -> MsgType.ORDER_CANCEL_REPLACE_REQUEST;
+            case STATUS -> MsgType.ORDER_STATUS_REQUEST;
+        };
     }
 
     private static Kind kind(String messageType) throws UnsupportedMessageType {

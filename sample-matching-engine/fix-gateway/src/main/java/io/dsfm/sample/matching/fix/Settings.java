@@ -3,13 +3,17 @@ package io.dsfm.sample.matching.fix;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.tls.ClientTls;
+import io.dsfm.sample.matching.orderentry.Instrument;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import quickfix.ConfigError;
+import quickfix.DefaultSessionSchedule;
+import quickfix.FieldConvertError;
 import quickfix.SessionID;
 import quickfix.SessionSettings;
 
@@ -36,10 +40,16 @@ final class Settings {
             "SocketSynchronousWrites", "N");
 
     /** A trader's session, and the name under which the engine knows it. */
-    record Account(SessionID session, String caller, byte[] passwordSha256, boolean cancelOnDisconnect) {}
+    record Account(
+            SessionID session,
+            String caller,
+            byte[] passwordSha256,
+            boolean cancelOnDisconnect,
+            InetSocketAddress address,
+            TradingDay day) {}
 
     final SessionSettings fix;
-    final Path journalDirectory;
+    final Path directory;
     final String[] nodes;
     final ClientTls tls;
     final Map<String, Instrument> instruments = new HashMap<>();
@@ -47,12 +57,12 @@ final class Settings {
 
     private final Path file;
 
-    Settings(Path file) throws ConfigError, ConfigException, IOException {
+    Settings(Path file) throws ConfigError, ConfigException, FieldConvertError, IOException {
         this.file = file;
         fix = new SessionSettings(file.toString());
         DEFAULTS.forEach(fix.getDefaultProperties()::putIfAbsent);
         FIXED.forEach(fix.getDefaultProperties()::putIfAbsent);
-        journalDirectory = path("JournalDirectory");
+        directory = path("JournalDirectory");
         nodes = fix.getString("DsfmNodes").strip().split("\\s*,\\s*", -1);
         tls = ClientTls.builder(path("DsfmTrust"))
                 .certificate(path("DsfmCertificate"))
@@ -67,26 +77,23 @@ final class Settings {
     }
 
     private void addInstrument(String text) throws ConfigError {
-        boolean isValid = text.matches("[^:]+:[1-9]\\d{0,8}:(?=.*[1-9])\\d+(\\.\\d+)?");
+        boolean isValid = text.matches("[^:\\001]{1,255}:[1-9]\\d{0,8}:(?=.*[1-9])\\d{1,19}(\\.\\d{1,20})?");
         require(isValid, "Symbols", text, "SYMBOL:ID:TICK, such as AAPL:1:0.01");
         String[] parts = text.split(":", -1);
-        Instrument added =
-                new Instrument(parts[0], Integer.parseInt(parts[1]), new BigDecimal(parts[2]).stripTrailingZeros());
+        Instrument added = new Instrument(parts[0], Integer.parseInt(parts[1]), new BigDecimal(parts[2]));
         boolean isUnique = instruments.values().stream()
                 .noneMatch(other -> other.id() == added.id() || other.symbol().equals(added.symbol()));
         require(isUnique, "Symbols", text, "each symbol and each id once");
         instruments.put(added.symbol(), added);
     }
 
-    private void addAccount(SessionID session) throws ConfigError {
+    private void addAccount(SessionID session) throws ConfigError, FieldConvertError {
         require(session.getBeginString().equals("FIX.4.4"), "BeginString", session.getBeginString(), "FIX.4.4");
         for (Map.Entry<String, String> fixed : FIXED.entrySet()) {
             String value = fix.getString(session, fixed.getKey());
             require(value.equals(fixed.getValue()), fixed.getKey(), value, fixed.getValue());
         }
-        if (!fix.isSetting(session, "StartTime") && !fix.isSetting(session, "NonStopSession")) {
-            fix.setBool(session, "NonStopSession", true);
-        }
+        fix.setBool(session, "ForceResendWhenCorruptedStore", true); // or QuickFIX/J would not resend a Reject
         String caller = setting(session, "Caller", ".{1,100}", "a name of up to 100 characters");
         boolean isUnique =
                 accounts.values().stream().noneMatch(other -> other.caller().equals(caller));
@@ -95,7 +102,21 @@ final class Settings {
         String hash = setting(session, "PasswordSha256", "\\p{XDigit}{64}", "64 hex digits");
         boolean cancels =
                 setting(session, "CancelOnDisconnect", "[YN]", "Y or N").equals("Y");
-        accounts.put(session, new Account(session, caller, HexFormat.of().parseHex(hash), cancels));
+        InetSocketAddress address = new InetSocketAddress(
+                fix.getString(session, "SocketAcceptAddress"), fix.getInt(session, "SocketAcceptPort"));
+        byte[] password = HexFormat.of().parseHex(hash);
+        accounts.put(session, new Account(session, caller, password, cancels, address, tradingDay(session)));
+    }
+
+    /** With only an EndTime, each day starts when the previous one ends. */
+    private TradingDay tradingDay(SessionID session) throws ConfigError, FieldConvertError {
+        if (!fix.isSetting(session, "StartTime") && fix.isSetting(session, "EndTime")) {
+            fix.setString(session, "StartTime", fix.getString(session, "EndTime"));
+        }
+        if (!fix.isSetting(session, "StartTime") && !fix.isSetting(session, "NonStopSession")) {
+            fix.setBool(session, "NonStopSession", true);
+        }
+        return new TradingDay(new DefaultSessionSchedule(fix, session));
     }
 
     private String setting(SessionID session, String key, String pattern, String accepted) throws ConfigError {

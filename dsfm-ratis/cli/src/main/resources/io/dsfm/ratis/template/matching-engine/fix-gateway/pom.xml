@@ -32,6 +32,12 @@
             <version>@quickfixj@</version>
         </dependency>
         <dependency>
+            <groupId>org.apache.mina</groupId>
+            <artifactId>mina-core</artifactId>
+            <!-- 2.2.10 lacks a class that QuickFIX/J 3.0.2 needs for TLS. -->
+            <version>@mina@</version>
+        </dependency>
+        <dependency>
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
             <version>@jspecify@</version>
@@ -79,6 +85,7 @@
                             <compileSourceRoots>
                                 <root>${project.basedir}/src/main/java</root>
                                 <root>${project.basedir}/../src/main/java/@package-path@/domain</root>
+                                <root>${project.basedir}/../src/main/java/@package-path@/orderentry</root>
                             </compileSourceRoots>
                         </configuration>
                     </execution>
