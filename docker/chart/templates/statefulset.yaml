@@ -36,8 +36,9 @@ spec:
     spec:
       {{- include "dsfm.pod" . | nindent 6 }}
       automountServiceAccountToken: false
-      {{- with $archive.serviceAccount }}
-      serviceAccountName: {{ . | quote }}
+      {{- /* If the name were only left out after maintenance, the API server would restore it from its deprecated alias. */}}
+      {{- with (default dict .Values.archive).serviceAccount }}
+      serviceAccountName: {{ ternary . "default" $isMaintenance | quote }}
       {{- end }}
       # Covers the preStop hook and the node's shutdown.
       terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds .Values.shutdownSeconds }}

@@ -192,11 +192,13 @@ final class ChartTest {
         List<JsonObject> usual = render("--set=maintenance=false", values);
 
         assertThat(ofKind("Job", manifests)).isEmpty();
+        assertThat(ofKind("PodDisruptionBudget", manifests)).isEmpty();
         assertThat(ofKind("StatefulSet", manifests).get(0).toString().replace('"', '\''))
                 .contains(access)
                 .contains("readinessProbe")
                 .doesNotContain("dsfm node", "startupProbe", "livenessProbe", "preStop");
         assertThat(ofKind("StatefulSet", usual).get(0).toString().replace('"', '\''))
+                .contains("'serviceAccountName':'default'")
                 .doesNotContain(access);
     }
 
