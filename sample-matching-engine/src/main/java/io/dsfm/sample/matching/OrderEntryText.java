@@ -39,6 +39,9 @@ final class OrderEntryText {
 
     static String reply(ByteBuffer bytes) {
         Outcome outcome = Outcome.decode(bytes);
+        if (outcome.status() == Outcome.Status.DONE_BUT_UNKNOWN) {
+            return "accepted, but this caller has never had an order; check its name";
+        }
         return outcome.isDone() ? "accepted value=" + outcome.value() : "rejected " + outcome.status();
     }
 

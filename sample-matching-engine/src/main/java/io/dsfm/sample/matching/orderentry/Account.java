@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One trader's row. {@link AccountView} explains the fields that a gateway sees. */
@@ -55,6 +56,10 @@ final class Account {
         long number = rows.number(COUNT_ROW, 0) + 1;
         rows.put(COUNT_ROW, new Encoder().number(number));
         return new Account(number);
+    }
+
+    static Stream<String> callers(Rows rows) {
+        return rows.keysAfter(ROW);
     }
 
     static @Nullable Account find(Rows rows, String caller) {

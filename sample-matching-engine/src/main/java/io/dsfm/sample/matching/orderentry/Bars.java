@@ -41,7 +41,7 @@ final class Bars {
                 execution.submit(new MassCancelFor(traderId, MassCancel.NO_SYMBOL));
             }
         }
-        return new Outcome(Status.DONE, traderId);
+        return new Outcome(traderId == NOT_REGISTERED ? Status.DONE_BUT_UNKNOWN : Status.DONE, traderId);
     }
 
     /** Rejects a barred caller's own NEW_ORDER, REPLACE or REPLACE_TOTAL as the books would, and returns whether it did. */

@@ -42,12 +42,17 @@ final class Leases {
         return timerId <= timerOf(Integer.MAX_VALUE);
     }
 
+    /** Returns 0 if the caller has never claimed a lease. */
+    static long numberOf(Rows rows, String caller) {
+        return rows.number(NUMBER_ROW + caller, 0);
+    }
+
     private static long timerOf(long gateway) {
         return Long.MIN_VALUE + gateway;
     }
 
     Outcome claim(String caller, EntryInput.Claim claim) {
-        long gateway = rows.number(NUMBER_ROW + caller, 0);
+        long gateway = numberOf(rows, caller);
         if (gateway == 0) {
             gateway = rows.number(COUNT_ROW, 0) + 1;
             rows.put(COUNT_ROW, new Encoder().number(gateway));

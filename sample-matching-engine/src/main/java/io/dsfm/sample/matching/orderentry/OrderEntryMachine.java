@@ -123,6 +123,9 @@ public sealed class OrderEntryMachine implements StateMachine {
         if (code == Ticks.CODE && !in.hasMore()) {
             return new Ticks(rows, books).answer();
         }
+        if (code == WatchedTraders.CODE && !in.hasMore()) {
+            return WatchedTraders.answer(rows, caller);
+        }
         if (code != AccountView.CODE || query.remaining() != AccountView.query(0).length) {
             return new Answer.Rejected((byte) 0, RejectCode.UNKNOWN_CODE).encode();
         }

@@ -23,6 +23,8 @@ public record Outcome(Status status, long value) {
         IMPORTED,
         /** The trader cannot be imported, because it has already traded through order entry. */
         IN_USE,
+        /** A bar was set or lifted, but its caller has never had an order, so the name may be wrong. */
+        DONE_BUT_UNKNOWN,
         /** The input may have been executed. Only a client concludes this. */
         UNKNOWN
     }

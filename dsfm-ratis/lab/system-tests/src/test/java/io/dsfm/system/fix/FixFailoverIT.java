@@ -40,7 +40,7 @@ final class FixFailoverIT {
 
     @BeforeEach
     void start() throws Exception {
-        venue = new FixVenue(directory, List.of("ann", "bob"), 1, "0.01");
+        venue = new FixVenue(directory, List.of("ann", "bob", "cod"), 1, "0.01");
     }
 
     @AfterEach
@@ -86,6 +86,26 @@ final class FixFailoverIT {
         standby.stop();
         venue.promote(returned);
         raw("bob", venue.port).logOn(30).expect("150=0 11=b 97=Y");
+    }
+
+    @Test
+    void aStandbyChecksItsSettingsFirstAndCancelsForATraderThatItLacks() throws Exception {
+        venue.startGateway();
+        int standbyPort = FreePorts.find(1).get(0);
+        Path settings = venue.standby("standby", standbyPort);
+        String text = "\uFEFF" + Files.readString(settings).replace(FixVenue.session("cod"), "");
+        assertThat(venue.launch(Files.writeString(settings, text + "CheckLatency=yes\n"))
+                        .awaitExit())
+                .isEqualTo(2);
+        Gateway standby = venue.launch(Files.writeString(settings, text));
+        trader("cod", venue.port).ask("35=D 11=a 38=10 40=2 44=10" + BUY, "150=0");
+
+        venue.gateway().kill();
+        venue.promote(standby);
+
+        FixTrader bob = trader("bob", standbyPort);
+        bob.ask("35=D 11=b 38=4 40=1" + SELL, "150=0");
+        bob.expect("150=4 14=0");
     }
 
     @Test

@@ -395,16 +395,15 @@ final class FixGatewayIT {
         today.expect("150=0");
         today.send("35=0 112=" + today.expect("35=1").get(112));
 
-        while (!today.read().has("35=5")) {
-            // the expiry may come before or after the Logout
-        }
-        today.drop();
+        assertThat(today.readToEnd()).as("a trader that ignores the Logout").contains("\00135=5\001");
 
         FixTrader bob = trader("bob");
         bob.ask("35=D 11=a 38=10 40=1" + sell, "150=0");
         bob.expect("150=4 14=0");
         RawTrader tomorrow = raw("day").logOn(30);
         tomorrow.expect("150=C 39=C 11=a 151=0");
+        tomorrow.send("35=D 43=Y 122=20200101-00:00:00 11=a 38=10 40=2 44=10" + buy);
+        tomorrow.expect("35=3 371=122");
         tomorrow.send("35=D 11=a 38=7 40=2 44=10" + sell);
         tomorrow.expect("150=0 11=a 38=7");
     }
@@ -487,6 +486,31 @@ final class FixGatewayIT {
             ann.expect("150=0 11=" + order);
         }
         ann.ask("35=H 11=0" + buy, "150=I 39=0");
+    }
+
+    @Test
+    void aDamagedCacheCostsOnlyAReset() throws Exception {
+        RawTrader ann = raw("ann").logOn(30);
+        ann.send("35=D 11=a 38=10 40=2 44=10" + buy);
+        ann.expect("150=0");
+        venue.gateway().kill();
+        try (Stream<Path> files = Files.walk(venue.gatewayDirectory())) {
+            for (Path file : files.filter(path -> path.toString().contains("-ann" + number + "."))
+                    .toList()) {
+                byte[] bytes = Files.readAllBytes(file);
+                if (file.toString().endsWith(".header") && bytes.length > 0) {
+                    bytes[bytes.length - Integer.BYTES] |= 0x40;
+                }
+                Files.write(file, file.toString().endsWith(".senderseqnums") ? new byte[0] : bytes);
+            }
+        }
+
+        venue.startGateway();
+
+        RawTrader withoutReset = raw("ann");
+        withoutReset.send("35=A 34=3 98=0 108=30 554=" + FixVenue.password("ann" + number));
+        assertThat(withoutReset.readToEnd()).contains("ResetSeqNumFlag=Y");
+        raw("ann").logOn(30).expect("150=0 11=a 97=Y");
     }
 
     @Test

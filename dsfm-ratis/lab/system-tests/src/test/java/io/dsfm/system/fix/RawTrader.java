@@ -16,7 +16,7 @@ import quickfix.Message;
 /** A trader on a plain socket. It sends no heartbeats, confirms nothing, and can drop its connection. */
 final class RawTrader implements AutoCloseable {
 
-    private static final Set<Integer> HEADER = Set.of(34, 35, 49, 50);
+    private static final Set<Integer> HEADER = Set.of(34, 35, 43, 49, 50, 122);
 
     private final String name;
     private final Socket socket;
@@ -88,7 +88,7 @@ final class RawTrader implements AutoCloseable {
         return next;
     }
 
-    Fields read() throws IOException {
+    private Fields read() throws IOException {
         StringBuilder message = new StringBuilder();
         while (message.length() < 8 || !message.substring(message.length() - 8).matches("\00110=\\d{3}\001")) {
             int next = in.read();

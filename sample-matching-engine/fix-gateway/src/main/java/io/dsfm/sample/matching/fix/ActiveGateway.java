@@ -3,8 +3,13 @@ package io.dsfm.sample.matching.fix;
 import static java.util.Objects.requireNonNull;
 
 import io.dsfm.sample.matching.fix.Sessions.Attachment;
+import io.dsfm.sample.matching.orderentry.EntryInput;
 import io.dsfm.sample.matching.orderentry.Grant;
 import io.dsfm.sample.matching.orderentry.Instrument;
+import io.dsfm.sample.matching.orderentry.Outcome;
+import io.dsfm.sample.matching.orderentry.Step;
+import io.dsfm.sample.matching.orderentry.Ticks;
+import io.dsfm.sample.matching.orderentry.WatchedTraders;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -69,6 +74,7 @@ final class ActiveGateway implements AutoCloseable {
             traders.add(account);
         }
         attachAll(traders);
+        disconnectOthers(traders, grant);
         journal.finish(traders);
         reader = new ResultReader(link, traders, loop);
         FixGateway.startThread("results", reader::run);
@@ -83,7 +89,7 @@ final class ActiveGateway implements AutoCloseable {
      * orders, so a takeover goes ahead for the sake of cancels and other symbols.
      */
     private void checkTicks(boolean isStart) throws InterruptedException {
-        Map<Integer, BigDecimal> ticks = link.ticks();
+        Map<Integer, BigDecimal> ticks = Ticks.decode(link.ask(Ticks.query()));
         for (Instrument instrument : file.latest().instruments.values()) {
             BigDecimal tick = ticks.getOrDefault(instrument.id(), instrument.tickSize());
             if (tick.compareTo(instrument.tickSize()) != 0) {
@@ -127,6 +133,20 @@ final class ActiveGateway implements AutoCloseable {
             // Two gateways that each have some of the traders would wait for each other.
             link.await(requireNonNull(lease).release());
             throw new LeaseLostException("a gateway with another certificate serves some of them");
+        }
+    }
+
+    /** An Attach ends the trader's connection to the previous gateway, and so cancels its orders. */
+    private void disconnectOthers(Sessions traders, Grant grant) throws InterruptedException {
+        for (String caller : WatchedTraders.decode(link.ask(WatchedTraders.query()))) {
+            if (traders.of(caller) == null) {
+                Outcome outcome =
+                        link.await(link.submit(caller, new EntryInput.ForTrader(grant, 0, new Step.Attach())));
+                LOG.warn(
+                        "cancels the orders of a connected trader that has no session here: caller={}, status={}",
+                        caller,
+                        outcome.status());
+            }
         }
     }
 

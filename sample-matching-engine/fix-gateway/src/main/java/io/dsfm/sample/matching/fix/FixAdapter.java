@@ -1,5 +1,7 @@
 package io.dsfm.sample.matching.fix;
 
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import quickfix.ApplicationAdapter;
 import quickfix.FieldNotFound;
 import quickfix.IncorrectTagValue;
@@ -11,6 +13,7 @@ import quickfix.UnsupportedMessageType;
 import quickfix.field.HeartBtInt;
 import quickfix.field.MsgSeqNum;
 import quickfix.field.MsgType;
+import quickfix.field.OrigSendingTime;
 import quickfix.field.ResetSeqNumFlag;
 import quickfix.field.TestReqID;
 
@@ -61,7 +64,18 @@ final class FixAdapter extends ApplicationAdapter {
     public void fromApp(Message message, SessionID id) throws FieldNotFound, IncorrectTagValue, UnsupportedMessageType {
         // Rejecting a reject could go on forever.
         if (!message.getHeader().getString(MsgType.FIELD).equals(MsgType.BUSINESS_MESSAGE_REJECT)) {
+            requireToday(message.getHeader(), session(id).account.day());
             session(id).onRequest(parser.parse(message), sequenceOf(message));
+        }
+    }
+
+    /** A trader that continues yesterday's sequence numbers resends yesterday's orders, whose ClOrdIDs are free again. */
+    private static void requireToday(Message.Header header, TradingDay day) throws FieldNotFound, IncorrectTagValue {
+        if (header.isSetField(OrigSendingTime.FIELD)) {
+            LocalDateTime sent = header.getUtcTimeStamp(OrigSendingTime.FIELD);
+            if (!day.isSameDay(sent.toInstant(ZoneOffset.UTC).toEpochMilli(), System.currentTimeMillis())) {
+                throw new IncorrectTagValue(OrigSendingTime.FIELD);
+            }
         }
     }
 

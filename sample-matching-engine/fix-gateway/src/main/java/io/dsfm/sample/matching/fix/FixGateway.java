@@ -31,6 +31,7 @@ public final class FixGateway {
 
     private FixGateway(Path file) throws ConfigError, IOException {
         settings = new SettingsFile(file);
+        FixPort.rehearse(settings.latest());
         directory = new GatewayDirectory(settings.latest().directory);
     }
 

@@ -1,19 +1,22 @@
 package io.dsfm.sample.matching.fix;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import quickfix.ApplicationAdapter;
 import quickfix.ConfigError;
 import quickfix.DataDictionary;
-import quickfix.DefaultMessageFactory;
 import quickfix.DefaultSessionFactory;
+import quickfix.MemoryStoreFactory;
 import quickfix.SLF4JLogFactory;
 import quickfix.Session;
 import quickfix.SessionID;
 import quickfix.SocketAcceptor;
+import quickfix.fix44.MessageFactory;
 
 /**
  * QuickFIX/J's acceptor, which listens only while this process holds the lease.
@@ -44,9 +47,24 @@ final class FixPort {
         }
     }
 
+    /**
+     * Creates each session once, so that a standby finds an invalid setting at its start. This also loads the dictionary, which
+     * would delay a takeover. No gateway of this process may be active, because QuickFIX/J has one table of sessions.
+     */
+    static void rehearse(Settings settings) throws ConfigError, IOException {
+        var factory = new DefaultSessionFactory(
+                new ApplicationAdapter(),
+                new MemoryStoreFactory(),
+                new SLF4JLogFactory(settings.fix),
+                new MessageFactory());
+        for (SessionID id : settings.accounts.keySet()) {
+            factory.create(id, settings.fix).close();
+        }
+    }
+
     private DefaultSessionFactory factory(Settings settings) {
         return new DefaultSessionFactory(
-                adapter, id -> sessions.of(id).store, new SLF4JLogFactory(settings.fix), new DefaultMessageFactory());
+                adapter, id -> sessions.of(id).store, new SLF4JLogFactory(settings.fix), new MessageFactory());
     }
 
     /** A trader may send SubIDs and LocationIDs that its session does not name. */

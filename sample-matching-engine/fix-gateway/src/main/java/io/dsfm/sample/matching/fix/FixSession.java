@@ -6,6 +6,8 @@ import io.dsfm.sample.matching.orderentry.Grant;
 import io.dsfm.sample.matching.orderentry.Outcome;
 import io.dsfm.sample.matching.orderentry.Request;
 import io.dsfm.sample.matching.orderentry.Step;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,6 +32,8 @@ import quickfix.field.Text;
 final class FixSession {
 
     private static final int MAX_BACKLOG = 100_000;
+    /** Four seconds, which is longer than QuickFIX/J waits for a Logout. */
+    private static final int MAX_OVERDUE_TICKS = 16;
 
     final Settings.Account account;
     final SessionStore store;
@@ -51,6 +55,7 @@ final class FixSession {
     private long recordedConfirmedEnd;
     private boolean isRecordingConfirmation;
     private long dayEndNanos;
+    private int overdueTicks;
 
     /* The steps that the group has refused for lack of permission, which may return. */
     private boolean owesDisconnect;
@@ -72,7 +77,7 @@ final class FixSession {
         recordedConfirmedEnd = view.confirmedEnd();
         isAttached = true;
         long nowMillis = System.currentTimeMillis();
-        setDay(nowMillis, account.day().endNanos(nowMillis));
+        setDay(nowMillis, dayEndAt(nowMillis));
         if (isConnected) {
             logOn();
         }
@@ -179,6 +184,7 @@ final class FixSession {
     void tick() {
         submitOwedSteps();
         checkDay();
+        endOverdueConnection();
         recordConfirmation();
         steps.resume();
         reports.send();
@@ -218,9 +224,32 @@ final class FixSession {
     private void checkDay() {
         long nowMillis = System.currentTimeMillis();
         if (dayEndNanos != Step.Day.ENDLESS && TimeUnit.MILLISECONDS.toNanos(nowMillis) >= dayEndNanos) {
-            long endNanos = account.day().endNanos(nowMillis);
+            long endNanos = dayEndAt(nowMillis);
             if (endNanos != dayEndNanos) {
                 setDay(nowMillis, endNanos);
+            }
+        }
+    }
+
+    /** The next day starts only once QuickFIX/J has reset the session for it. */
+    private long dayEndAt(long nowMillis) {
+        return isOfToday(nowMillis) ? account.day().endNanos(nowMillis) : Step.Day.CLOSED;
+    }
+
+    private boolean isOfToday(long nowMillis) {
+        return account.day().isSameDay(store.resetMillis(), nowMillis);
+    }
+
+    /** If the next day starts immediately, QuickFIX/J would repeat its Logout for as long as the trader ignores it. */
+    private void endOverdueConnection() {
+        boolean isOverdue = isConnected && dayEndNanos == Step.Day.CLOSED && !isOfToday(System.currentTimeMillis());
+        overdueTicks = isOverdue ? overdueTicks + 1 : 0;
+        Session session = Session.lookupSession(account.session());
+        if (overdueTicks > MAX_OVERDUE_TICKS && session != null) {
+            try {
+                session.disconnect("the trading day has ended", false);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
     }

@@ -16,12 +16,9 @@ import io.dsfm.sample.matching.orderentry.EntryInput;
 import io.dsfm.sample.matching.orderentry.OrderEntryMachine;
 import io.dsfm.sample.matching.orderentry.Outcome;
 import io.dsfm.sample.matching.orderentry.Outcome.Status;
-import io.dsfm.sample.matching.orderentry.Ticks;
 import io.dsfm.statemachine.Audience;
-import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -126,12 +123,11 @@ final class GroupLink {
                         : new Fetched(null, !(causeOf(failure) instanceof NotPermittedException)));
     }
 
-    /** Returns the ticks of the symbols that have orders, however long the group takes. */
-    Map<Integer, BigDecimal> ticks() throws InterruptedException {
+    /** Asks in the gateway's own name, however long the group takes. */
+    ByteBuffer ask(byte[] query) throws InterruptedException {
         while (true) {
             try {
-                return Ticks.decode(requireOrderEntry(
-                        client.query(Ticks.query(), QUERY_DEADLINE).join()));
+                return requireOrderEntry(client.query(query, QUERY_DEADLINE).join());
             } catch (CompletionException e) {
                 if (causeOf(e) instanceof NotPermittedException denied) {
                     throw Exit.MISCONFIGURED.halt("cannot use the group: " + denied.getMessage());

@@ -3,6 +3,8 @@ package io.dsfm.sample.matching.fix;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +40,9 @@ final class SessionFiles {
     /** The current segment and the one before it are kept. */
     private static final int MESSAGES_PER_SEGMENT = 20_000;
 
+    private static final int INDEX_ENTRY_BYTES = 16;
+    private static final int MAX_MESSAGE_BYTES = 1 << 20;
+
     record Stored(long nextReport, String message) {}
 
     /** Has only the sequence numbers and the time of their last reset. */
@@ -67,6 +72,11 @@ final class SessionFiles {
 
     void setMark(String mark) throws IOException {
         Files.writeString(Files.createDirectories(directory).resolve("mark"), mark);
+    }
+
+    /** Whether the sequence numbers say that nothing was sent, although there are messages. */
+    boolean haveLostNumbers() throws IOException {
+        return numbers.getNextSenderMsgSeqNum() == 1 && Files.exists(directory.resolve("messages"));
     }
 
     void reset() throws IOException {
@@ -148,6 +158,7 @@ final class SessionFiles {
     }
 
     private FileStore open(Path store) throws IOException {
+        requirePlausibleLengths(store);
         SessionSettings settings = new SessionSettings();
         settings.setString(session, FileStoreFactory.SETTING_FILE_STORE_PATH, store.toString());
         settings.setLong(session, FileStoreFactory.SETTING_FILE_STORE_MAX_CACHED_MSGS, MESSAGES_PER_SEGMENT + 1);
@@ -155,6 +166,20 @@ final class SessionFiles {
             return (FileStore) new FileStoreFactory(settings).create(session);
         } catch (RuntimeException e) {
             throw new IOException(e);
+        }
+    }
+
+    /** QuickFIX/J allocates whatever length its index gives. An entry is a MsgSeqNum, an offset and that length. */
+    private static void requirePlausibleLengths(Path store) throws IOException {
+        try (DirectoryStream<Path> indexes = Files.newDirectoryStream(Files.createDirectories(store), "*.header")) {
+            for (Path index : indexes) {
+                ByteBuffer entries = ByteBuffer.wrap(Files.readAllBytes(index));
+                for (int end = INDEX_ENTRY_BYTES; end <= entries.limit(); end += INDEX_ENTRY_BYTES) {
+                    if (Integer.toUnsignedLong(entries.getInt(end - Integer.BYTES)) > MAX_MESSAGE_BYTES) {
+                        throw new IOException("an index is damaged: file=" + index);
+                    }
+                }
+            }
         }
     }
 

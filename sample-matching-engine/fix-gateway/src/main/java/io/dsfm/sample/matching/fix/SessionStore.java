@@ -91,7 +91,7 @@ final class SessionStore implements MessageStore {
                     .sum();
             String mark = files.mark();
             nextReport = confirmedEnd;
-            if (mark.equals(currentMark) && sentEnd <= account.reportsEnd()) {
+            if (mark.equals(currentMark) && sentEnd <= account.reportsEnd() && !files.haveLostNumbers()) {
                 nextReport = Math.max(confirmedEnd, sentEnd);
                 if (account.resetMillis() == resetMillis()) {
                     setNextTargetMsgSeqNum((int) Math.max(nextTarget, account.lastSequence() + 1));

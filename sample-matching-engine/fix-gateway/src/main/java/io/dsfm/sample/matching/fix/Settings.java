@@ -1,15 +1,23 @@
 package io.dsfm.sample.matching.fix;
 
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.sample.matching.orderentry.Instrument;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import quickfix.ConfigError;
 import quickfix.DefaultSessionSchedule;
@@ -59,7 +67,7 @@ final class Settings {
 
     Settings(Path file) throws ConfigError, ConfigException, FieldConvertError, IOException {
         this.file = file;
-        fix = new SessionSettings(file.toString());
+        fix = new SessionSettings(new ByteArrayInputStream(withoutByteOrderMark(Files.readAllBytes(file))));
         DEFAULTS.forEach(fix.getDefaultProperties()::putIfAbsent);
         FIXED.forEach(fix.getDefaultProperties()::putIfAbsent);
         directory = path("JournalDirectory");
@@ -74,6 +82,17 @@ final class Settings {
         for (SessionID session : (Iterable<SessionID>) fix::sectionIterator) {
             addAccount(session);
         }
+    }
+
+    /** QuickFIX/J reads a file in the default encoding, and would take the mark for a part of the first line. */
+    private static byte[] withoutByteOrderMark(byte[] bytes) {
+        for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
+            String text = new String(bytes, charset);
+            if (text.startsWith("\uFEFF")) {
+                return text.substring(1).getBytes(Charset.defaultCharset());
+            }
+        }
+        return bytes;
     }
 
     private void addInstrument(String text) throws ConfigError {

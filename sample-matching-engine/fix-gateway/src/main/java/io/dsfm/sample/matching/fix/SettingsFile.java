@@ -3,6 +3,7 @@ package io.dsfm.sample.matching.fix;
 import io.dsfm.ratis.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,8 @@ final class SettingsFile {
     private Settings read() throws ConfigError {
         try {
             return new Settings(file);
+        } catch (NoSuchFileException e) {
+            throw new ConfigError("no such file: " + e.getFile(), e);
         } catch (ConfigException | FieldConvertError | IOException e) {
             throw new ConfigError(e.getMessage(), e);
         }
