@@ -201,6 +201,8 @@ final class NewCommandTest {
                 .containsKeys(
                         "fix-gateway/pom.xml", "fix-gateway/run", "fix-gateway/src/main/java/org/acme/fix/Lease.java");
         assertThat(files.get("src/main/java/org/acme/MatchingApplication.java")).contains("NAME = \"venue\"");
+        assertThat(List.of(files.get("n1.yaml"), files.get("n2.yaml"), files.get("n3.yaml")))
+                .allSatisfy(node -> assertThat(node).contains("variants: [tree, ladder]", "policy: 'agree:2'"));
         assertThat(files.get("docs/specification.md"))
                 .contains("`venue`", "`sample-matching-engine/README.md`")
                 .doesNotContainPattern("]\\((?!#|https:)");
