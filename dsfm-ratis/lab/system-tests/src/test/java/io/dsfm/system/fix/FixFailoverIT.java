@@ -97,6 +97,10 @@ final class FixFailoverIT {
         assertThat(venue.launch(Files.writeString(settings, text + "CheckLatency=yes\n"))
                         .awaitExit())
                 .isEqualTo(2);
+        Gateway edited = venue.launch(Files.writeString(settings, text));
+        edited.awaitOutput("stands by");
+        Files.writeString(settings, text + "CheckLatency=yes\n");
+        assertThat(edited.awaitExit()).isEqualTo(2);
         Gateway standby = venue.launch(Files.writeString(settings, text));
         trader("cod", venue.port).ask("35=D 11=a 38=10 40=2 44=10" + BUY, "150=0");
 

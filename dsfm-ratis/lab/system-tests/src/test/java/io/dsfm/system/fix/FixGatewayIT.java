@@ -493,24 +493,46 @@ final class FixGatewayIT {
         RawTrader ann = raw("ann").logOn(30);
         ann.send("35=D 11=a 38=10 40=2 44=10" + buy);
         ann.expect("150=0");
+        RawTrader bob = raw("bob").logOn(30);
+        bob.send("35=D 11=b 38=10 40=2 44=9" + buy);
+        bob.expect("150=0");
         venue.gateway().kill();
-        try (Stream<Path> files = Files.walk(venue.gatewayDirectory())) {
-            for (Path file : files.filter(path -> path.toString().contains("-ann" + number + "."))
-                    .toList()) {
-                byte[] bytes = Files.readAllBytes(file);
-                if (file.toString().endsWith(".header") && bytes.length > 0) {
-                    bytes[bytes.length - Integer.BYTES] |= 0x40;
-                }
-                Files.write(file, file.toString().endsWith(".senderseqnums") ? new byte[0] : bytes);
+        for (Path numbers : cacheFiles("ann", "senderseqnums")) {
+            Files.write(numbers, new byte[0]);
+        }
+        for (Path index : cacheFiles("bob", "header")) {
+            ByteBuffer entries = ByteBuffer.wrap(Files.readAllBytes(index));
+            for (int length = 12; length < entries.limit(); length += 16) {
+                entries.putInt(length, 1 << 30); // more than the gateway's heap
             }
+            Files.write(index, entries.array());
         }
 
         venue.startGateway();
 
+        raw("bob").logOn(30).expect("150=0 11=b 97=Y");
         RawTrader withoutReset = raw("ann");
         withoutReset.send("35=A 34=3 98=0 108=30 554=" + FixVenue.password("ann" + number));
         assertThat(withoutReset.readToEnd()).contains("ResetSeqNumFlag=Y");
         raw("ann").logOn(30).expect("150=0 11=a 97=Y");
+    }
+
+    @Test
+    void aTraderThatReconnectsRightAfterARefusalStaysConnected() throws Exception {
+        for (int round = 0; round < 300; round++) {
+            try (RawTrader refused = new RawTrader("ann" + number, venue.port)) {
+                refused.send("35=A 98=0 141=Y 108=0 554=" + FixVenue.password("ann" + number));
+                refused.readToEnd();
+            }
+
+            RawTrader ann = raw("ann").logOn(30);
+
+            ann.send("35=1 112=alive");
+            ann.expect("35=0 112=alive");
+            ann.send("35=5");
+            ann.readToEnd();
+            ann.close();
+        }
     }
 
     @Test
@@ -530,6 +552,13 @@ final class FixGatewayIT {
         FixTrader ann = trader("ann", "SocketUseSSL=Y", "SocketTrustStore=" + store, "SocketTrustStorePassword=secret");
 
         ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
+    }
+
+    private static List<Path> cacheFiles(String name, String extension) throws Exception {
+        try (Stream<Path> files = Files.walk(venue.gatewayDirectory())) {
+            return files.filter(file -> file.toString().endsWith("-" + name + number + "." + extension))
+                    .toList();
+        }
     }
 
     private static void assertStops(Path settings, int exitCode, String message) throws Exception {

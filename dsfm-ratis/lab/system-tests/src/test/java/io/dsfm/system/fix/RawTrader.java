@@ -19,22 +19,47 @@ final class RawTrader implements AutoCloseable {
     private static final Set<Integer> HEADER = Set.of(34, 35, 43, 49, 50, 122);
 
     private final String name;
-    private final Socket socket;
-    private final InputStream in;
-    private int nextSequence = 1;
+    private final int port;
+
+    private Socket socket;
+    private InputStream in;
+    private int nextSequence;
 
     RawTrader(String name, int port) throws IOException {
         this.name = name;
+        this.port = port;
+        connect();
+    }
+
+    private void connect() throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout((int) FixVenue.TIMEOUT.toMillis());
         in = new BufferedInputStream(socket.getInputStream());
+        nextSequence = 1;
     }
 
-    /** Logs on with a reset of the sequence numbers. */
+    /**
+     * Logs on with a reset of the sequence numbers. Like any FIX engine, it connects again if it gets no answer: QuickFIX/J
+     * refuses a new connection until it has handled the end of the session's previous one.
+     */
     RawTrader logOn(int heartbeatSeconds) throws IOException {
-        send("35=A 98=0 141=Y 108=" + heartbeatSeconds + " 554=" + FixVenue.password(name));
+        String logon = "35=A 98=0 141=Y 108=" + heartbeatSeconds + " 554=" + FixVenue.password(name);
+        long deadlineNanos = System.nanoTime() + FixVenue.TIMEOUT.toNanos();
+        send(logon);
+        while (isAtEnd() && System.nanoTime() - deadlineNanos < 0) {
+            close();
+            connect();
+            send(logon);
+        }
         expect("35=A");
         return this;
+    }
+
+    private boolean isAtEnd() throws IOException {
+        in.mark(1);
+        boolean isAtEnd = in.read() < 0;
+        in.reset();
+        return isAtEnd;
     }
 
     void send(String text) throws IOException {

@@ -6,7 +6,7 @@ import io.dsfm.sample.matching.fix.Sessions.Attachment;
 import io.dsfm.sample.matching.orderentry.EntryInput;
 import io.dsfm.sample.matching.orderentry.Grant;
 import io.dsfm.sample.matching.orderentry.Instrument;
-import io.dsfm.sample.matching.orderentry.Outcome;
+import io.dsfm.sample.matching.orderentry.Outcome.Status;
 import io.dsfm.sample.matching.orderentry.Step;
 import io.dsfm.sample.matching.orderentry.Ticks;
 import io.dsfm.sample.matching.orderentry.WatchedTraders;
@@ -104,14 +104,16 @@ final class ActiveGateway implements AutoCloseable {
         }
     }
 
-    private Grant awaitLease(boolean isRestart) throws InterruptedException {
+    private Grant awaitLease(boolean isRestart) throws ConfigError, IOException, InterruptedException {
         Lease claimed = Lease.tryClaim(link, directory.holder, isRestart);
         if (claimed == null) {
             System.out.println("fix-gateway: stands by while another gateway holds the lease");
         }
         while (claimed == null) {
             link.pause(TICK);
-            file.refresh();
+            if (file.refresh()) {
+                FixPort.rehearse(file.latest());
+            }
             claimed = Lease.tryClaim(link, directory.holder, isRestart);
         }
         lease = claimed;
@@ -139,14 +141,30 @@ final class ActiveGateway implements AutoCloseable {
     /** An Attach ends the trader's connection to the previous gateway, and so cancels its orders. */
     private void disconnectOthers(Sessions traders, Grant grant) throws InterruptedException {
         for (String caller : WatchedTraders.decode(link.ask(WatchedTraders.query()))) {
-            if (traders.of(caller) == null) {
-                Outcome outcome =
-                        link.await(link.submit(caller, new EntryInput.ForTrader(grant, 0, new Step.Attach())));
-                LOG.warn(
-                        "cancels the orders of a connected trader that has no session here: caller={}, status={}",
-                        caller,
-                        outcome.status());
+            if (traders.of(caller) != null) {
+                continue;
             }
+            Status status = attach(caller, grant);
+            if (status == Status.DONE) {
+                LOG.warn("has cancelled the orders of a connected trader that has no session here: caller={}", caller);
+            } else {
+                LOG.error(
+                        "cannot cancel the orders of a connected trader that has no session here, so have an operator do it: caller={}, status={}",
+                        caller,
+                        status);
+            }
+        }
+    }
+
+    /** Waits out any refusal that may pass. */
+    private Status attach(String caller, Grant grant) throws InterruptedException {
+        while (true) {
+            Status status = link.await(link.submit(caller, new EntryInput.ForTrader(grant, 0, new Step.Attach())))
+                    .status();
+            if (status != Status.OUT_OF_ORDER && status != Status.UNKNOWN) {
+                return status;
+            }
+            link.pause(TICK);
         }
     }
 
@@ -226,7 +244,7 @@ final class ActiveGateway implements AutoCloseable {
                 link.await(held.release());
             }
         } catch (LeaseLostException e) {
-            // the next gateway finishes the rest
+            LOG.warn("stops without the lease, so the next gateway cancels the remaining orders: {}", e.getMessage());
         }
     }
 

@@ -62,7 +62,7 @@ final class FixAdapter extends ApplicationAdapter {
 
     @Override
     public void fromApp(Message message, SessionID id) throws FieldNotFound, IncorrectTagValue, UnsupportedMessageType {
-        // Rejecting a reject could go on forever.
+        // Rejecting a reject could loop forever.
         if (!message.getHeader().getString(MsgType.FIELD).equals(MsgType.BUSINESS_MESSAGE_REJECT)) {
             requireToday(message.getHeader(), session(id).account.day());
             session(id).onRequest(parser.parse(message), sequenceOf(message));

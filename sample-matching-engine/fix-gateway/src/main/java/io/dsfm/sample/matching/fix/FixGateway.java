@@ -79,7 +79,7 @@ public final class FixGateway {
         new Thread(() -> runOrHalt(task), "fix-" + name).start();
     }
 
-    /** A gateway that has lost one of its threads must not go on taking orders. */
+    /** A gateway that has lost one of its threads must not keep taking orders. */
     static void runOrHalt(Task task) {
         try {
             task.run();

@@ -94,7 +94,7 @@ final class FixPort {
         accounts.put(account.session(), account);
     }
 
-    /** Logs the traders out, and waits for their answers unless it is forced. */
+    /** Logs the traders out, and waits for their answers unless {@code isForced} is set. */
     void close(boolean isForced) {
         acceptsLogons = false;
         acceptor.stop(isForced);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.mina.core.buffer.IoBuffer;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 import quickfix.InvalidMessage;
 import quickfix.MessageSessionUtils;
 import quickfix.MessageUtils;
+import quickfix.Responder;
 import quickfix.Session;
 import quickfix.SessionID;
 import quickfix.field.Password;
@@ -88,6 +90,19 @@ final class LogonFilter extends IoFilterAdapter {
         } else {
             next.messageReceived(connection, masked);
         }
+    }
+
+    /** QuickFIX/J would take the end of a connection that it has closed itself for the end of the trader's next one. */
+    @Override
+    public void sessionClosed(NextFilter next, IoSession connection) {
+        if (connection.getAttribute(SessionConnector.QF_SESSION) instanceof Session session) {
+            Responder current = session.getResponder();
+            String address = Objects.toString(connection.getRemoteAddress(), null);
+            if (current == null || !Objects.equals(address, current.getRemoteAddress())) {
+                connection.removeAttribute(SessionConnector.QF_SESSION);
+            }
+        }
+        next.sessionClosed(connection);
     }
 
     /** Until QuickFIX/J has bound a connection to one session, any message could be the Logon of another. */

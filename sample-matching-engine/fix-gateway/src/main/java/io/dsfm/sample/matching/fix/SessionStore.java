@@ -24,7 +24,7 @@ import quickfix.field.MsgType;
  * <p>A report is <em>unconfirmed</em> until the trader answers a later TestRequest. A reset of the sequence numbers makes the
  * unconfirmed reports unsent again, so it loses none.
  *
- * <p>Threading: thread-safe. It calls nobody else while it holds its monitor.
+ * <p>Threading: thread-safe. While it holds its monitor, it calls only its files.
  *
  * <p>Failure: the process halts if a file cannot be written.
  */
