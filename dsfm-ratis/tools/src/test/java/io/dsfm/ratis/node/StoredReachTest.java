@@ -60,7 +60,13 @@ final class StoredReachTest extends BackedUpGroup {
         RecoverableData reach = RecoverableData.of(directory.resolve("n1"));
 
         assertThat(reach.last().index()).isGreaterThanOrEqualTo(before);
-        assertThat(reach.damage()).contains(segments.get(segments.size() - 1).toString());
+        // In a short segment, the bit may be in the last entry. That looks like a torn write, so the entry counts as
+        // missing.
+        long lost = reach.last().index() + 1;
+        assertThat(reach.damage())
+                .containsAnyOf(
+                        segments.get(segments.size() - 1).toString(),
+                        "entries " + lost + " to " + lost + " are missing at the end of the log");
         assertThat(restore(backup(reach), "n1").sequence()).isBetween(1L, 1_000L);
     }
 
