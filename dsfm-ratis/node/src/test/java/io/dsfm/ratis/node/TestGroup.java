@@ -227,8 +227,17 @@ public final class TestGroup implements AutoCloseable {
     }
 
     public TestGroup start() throws Exception {
+        collectEarlierGarbage();
         startAllOf(members.ids().toArray(String[]::new));
         return this;
+    }
+
+    /** Tests share a JVM. A node counts their garbage as live data, and would find no room for a spare state machine. */
+    private static void collectEarlierGarbage() {
+        Runtime jvm = Runtime.getRuntime();
+        if (jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 10) {
+            System.gc();
+        }
     }
 
     DsfmNode start(String node) throws Exception {
