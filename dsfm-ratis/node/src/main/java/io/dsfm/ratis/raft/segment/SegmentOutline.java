@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * The index of a closed segment of ordinary inputs, read from the first bytes of each record. A log can be larger than the state, so a node
  * that starts from a checkpoint skims the segments before it in this way. Their checksums are verified later, by the scrubber and by each read.
  *
- * <p>No checksum covers what is read here. Instead, all records must have one term and consecutive indexes, and fill the file exactly.
+ * <p>No checksum covers most of what is read here. Instead, all records must have one term and consecutive indexes, and fill the file exactly.
+ * A small record is verified, because damage could make an activation or a decision look like an ordinary input.
  *
  * <p>Threading: one thread.
  */
@@ -37,8 +38,8 @@ public final class SegmentOutline {
     private static final int DATA_TAG =
             StateMachineLogEntryProto.LOGDATA_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-    /** The lengths, the term, the index, their tags and the start of the inputs fit into this. */
-    private static final int PREFIX_BYTES = 48 + InputBatchCodec.MARKER_PREFIX_BYTES;
+    /** The start of any record fits into this, and so does the whole record of an activation or a decision. */
+    private static final int PREFIX_BYTES = 256;
 
     /** One read covers several small records, and little of a large one. */
     private static final int READ_BYTES = 4 << 10;
@@ -98,7 +99,10 @@ public final class SegmentOutline {
             if (index == name.firstIndex()) {
                 term = ownTerm;
             }
-            if (ownTerm != term || !hasInputsOf(index, fields) || !areOrdinary(fields)) {
+            if (ownTerm != term
+                    || !hasInputsOf(index, fields)
+                    || !areOrdinary(fields)
+                    || isSmallAndDamaged(position, bytes)) {
                 return false;
             }
             recordBytes.add(bytes);
@@ -121,6 +125,11 @@ public final class SegmentOutline {
         }
         int length = Math.min(inputs.readUInt32(), InputBatchCodec.MARKER_PREFIX_BYTES);
         return !InputBatchCodec.hasMarkerOrDecision(inputs.readRawBytes(length));
+    }
+
+    private boolean isSmallAndDamaged(long position, int bytes) {
+        int offset = (int) (position - bufferPosition);
+        return bytes <= PREFIX_BYTES && !RecordReader.hasValidChecksum(buffer.array(), offset, bytes);
     }
 
     private CodedInputStream prefixAt(FileChannel file, long position) throws IOException {

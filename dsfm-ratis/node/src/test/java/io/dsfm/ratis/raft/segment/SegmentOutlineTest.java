@@ -74,11 +74,30 @@ final class SegmentOutlineTest {
         }
     }
 
+    @Test
+    void noFlippedBitHidesAnActivationOrADecision() throws IOException {
+        for (Input input : List.of(new Input.Activate(1, 2, 99), new Input.Decision(DecisionKind.UPHOLD, 0, 0))) {
+            byte[] intact = segmentWith(input);
+            for (int bit = 0; bit < intact.length * Byte.SIZE; bit++) {
+                byte[] damaged = intact.clone();
+                damaged[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+
+                assertThat(SegmentOutline.tryRead(write(7, 8, damaged)))
+                        .as("%s, bit %s", input, bit)
+                        .isNull();
+            }
+        }
+    }
+
     private @Nullable SegmentOutline outlineWith(Input input) throws IOException {
+        return SegmentOutline.tryRead(write(7, 8, segmentWith(input)));
+    }
+
+    private static byte[] segmentWith(Input input) {
         ByteBuffer entry = ByteBuffer.allocate(InputBatchCodec.HEADER_BYTES + InputBatchCodec.sizeBytes(input));
         InputBatchCodec.writeHeader(entry, 0, 1);
         InputBatchCodec.write(entry, input);
-        return SegmentOutline.tryRead(write(7, 8, join(HEADER, record(7, new byte[1]), record(8, entry.array()))));
+        return join(HEADER, record(7, new byte[1]), record(8, entry.array()));
     }
 
     @Test
