@@ -14,6 +14,7 @@ final class DigestBudget {
     private static final long CREDIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private long freeAtNanos;
+    private long lastChargeNanos;
 
     DigestBudget(long nowNanos) {
         freeAtNanos = nowNanos - CREDIT_NANOS;
@@ -24,6 +25,12 @@ final class DigestBudget {
     }
 
     void charge(long costNanos, long nowNanos) {
-        freeAtNanos = nowNanos + Math.max(freeAtNanos - nowNanos, -CREDIT_NANOS) + TIME_PER_COST * costNanos;
+        lastChargeNanos = TIME_PER_COST * costNanos;
+        freeAtNanos = nowNanos + Math.max(freeAtNanos - nowNanos, -CREDIT_NANOS) + lastChargeNanos;
+    }
+
+    /** The time that the last digest has used up. */
+    long lastChargeNanos() {
+        return lastChargeNanos;
     }
 }

@@ -35,6 +35,9 @@ public final class DigestSchedule {
     /** Instead of one turn in this many, all take the digest. The other voters may have skipped every sequence of an instance's turns. */
     private static final int JOINT_EVERY = 16;
 
+    /** A sequence that is round enough to recur only after this many times a digest's budget is never skipped. */
+    private static final int ROUND_BUDGETS = 2;
+
     // Who takes a digest, unless it is the instance with one ordinal.
     private static final int NOBODY = -1;
     private static final int EVERYBODY = -2;
@@ -47,6 +50,7 @@ public final class DigestSchedule {
 
     private volatile BooleanSupplier isLeader = () -> false;
     private volatile LongSupplier turnInputsMax = () -> 0;
+    private volatile long requiredSequence;
     private long turns;
     private int lastTurn;
     /** Whether the instance with the last turn has yet to finish its digest. Until then, its budget does not show the cost. */
@@ -94,13 +98,18 @@ public final class DigestSchedule {
         turnInputsMax = inputsMax;
     }
 
+    /** Has every instance take the digest at this sequence, whatever it costs. */
+    public void require(long sequence) {
+        requiredSequence = sequence;
+    }
+
     /** Returns the schedule as one instance's replicas see it. */
     public StateDigests of(int ordinal) {
         return new StateDigests() {
             @Override
             public boolean isDue(long sequence) {
                 int taker = decide(sequence);
-                return taker == EVERYBODY || taker == ordinal;
+                return taker == EVERYBODY || taker == ordinal || sequence == requiredSequence;
             }
 
             @Override
@@ -130,7 +139,7 @@ public final class DigestSchedule {
         if (sequence <= decidedThrough) {
             return before;
         }
-        int taker = tryTake(sequence / (sequence - decidedThrough)) ? nextTaker(sequence) : NOBODY;
+        int taker = tryTake(sequence, sequence - decidedThrough) ? nextTaker(sequence) : NOBODY;
         if (taker != NOBODY) {
             takenSequence = sequence;
             takenNanos = nanoClock.getAsLong();
@@ -172,16 +181,29 @@ public final class DigestSchedule {
     }
 
     /** After skipping, waits for a round multiple of the interval, so that nodes with different costs have digests in common. */
-    private boolean tryTake(long multiple) {
-
-        if (!isAffordable()) {
+    private boolean tryTake(long sequence, long interval) {
+        long roundness = Long.lowestOneBit(sequence / interval);
+        if (!isAffordable() && !isRare(roundness * interval, sequence)) {
             refused++;
             return false;
         }
-        if (Long.lowestOneBit(multiple) > refused) {
+        if (roundness > refused) {
             refused = 0;
         }
         return refused == 0;
+    }
+
+    /**
+     * Whether so many inputs take much longer than a digest's budget, at the rate since the last digest. A node with dearer digests takes
+     * only such sequences. If the budget alone decided, this node could fall into a rhythm that misses all of them.
+     */
+    private boolean isRare(long inputs, long sequence) {
+        long budgetNanos = costs.stream()
+                .mapToLong(cost -> cost.budget.lastChargeNanos())
+                .max()
+                .orElseThrow();
+        double nanosPerInput = (double) (nanoClock.getAsLong() - takenNanos) / (sequence - takenSequence);
+        return inputs * nanosPerInput >= ROUND_BUDGETS * (double) budgetNanos;
     }
 
     private boolean isAffordable() {

@@ -25,9 +25,13 @@ final class DigestScheduleTest {
 
     /** Reaches a multiple of the interval every 100 ms, and returns the sequences at which a digest was taken. */
     private List<Long> run(StateDigests instance, int times, long costNanos) {
+        return run(instance, times, costNanos, 100 * MILLI);
+    }
+
+    private List<Long> run(StateDigests instance, int times, long costNanos, long intervalNanos) {
         List<Long> taken = new ArrayList<>();
         for (long sequence = 1_000; sequence <= 1_000L * times; sequence += 1_000) {
-            nowNanos += 100 * MILLI;
+            nowNanos += intervalNanos;
             if (instance.isDue(sequence)) {
                 taken.add(sequence);
                 digest(instance, costNanos);
@@ -87,6 +91,23 @@ final class DigestScheduleTest {
         assertThat(run(leader.of(0), 10_000, 130 * MILLI))
                 .hasSizeBetween(2, ofFollower.size() / 4)
                 .containsAnyElementsOf(ofFollower.subList(1, ofFollower.size()));
+    }
+
+    @Test
+    void noRhythmOfAFollowerMissesTheDigestsOfALeadersOnlyInstance() {
+        for (long costMillis : List.of(6, 8, 11, 20, 50, 130)) {
+            for (long intervalMillis : List.of(10, 30, 100, 170, 300, 500, 1_000)) {
+                List<Long> ofFollower = run(schedule(1).of(0), 4_000, costMillis * MILLI, intervalMillis * MILLI);
+                DigestSchedule leader = schedule(1);
+                leader.leadsWhile(() -> true);
+
+                List<Long> ofLeader = run(leader.of(0), 4_000, costMillis * MILLI, intervalMillis * MILLI);
+
+                assertThat(ofLeader.stream().skip(2)) // the first two show that digests are slow
+                        .as("costMillis=%s, intervalMillis=%s", costMillis, intervalMillis)
+                        .isSubsetOf(ofFollower);
+            }
+        }
     }
 
     /** Returns a leader's schedule for two instances whose digests are known to be slow, and are due again. */
