@@ -21,6 +21,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.release.ResultPublisher;
+import io.dsfm.ratis.node.release.StateRecheck;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.VersionArchive;
@@ -35,7 +36,8 @@ import java.util.function.Consumer;
  *
  * @param lease the leader lease, on which the release rules depend
  */
-record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease, DigestSchedule digests) {
+record ExecutionParts(
+        Execution execution, ReleaseRules rules, LeaderLease lease, DigestSchedule digests, StateRecheck recheck) {
 
     /** Creates the components without starting them. */
     static ExecutionParts create(
@@ -74,6 +76,9 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
         ReleaseAgent release =
                 new ReleaseAgent(instances, feed, rules, alarm, publisher, System::nanoTime, acknowledge, fatal);
         digests.leadsWhile(release::isLeader);
+        long snapshotIndex = RaftStarter.newestSnapshot(config, stored.directory());
+        StateRecheck recheck = new StateRecheck(stored.directory(), snapshotIndex, feed, instances, digests);
+        release.states().recheckWith(recheck);
         QueryRunner queries = new QueryRunner(instances, feed, release.cycle(), rules.arbiter(), System::nanoTime);
         LeadLimit leadLimit = new LeadLimit(
                 instances,
@@ -87,7 +92,7 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
                 isCommitted ? FlushDelay.NONE : new FlushDelay(config.timeouts().flushPause());
         Execution execution =
                 new Execution(instances, feed, release, queries, alarm, stream, leadLimit, flushes, isCommitted);
-        return new ExecutionParts(execution, rules, lease, digests);
+        return new ExecutionParts(execution, rules, lease, digests, recheck);
     }
 
     /**

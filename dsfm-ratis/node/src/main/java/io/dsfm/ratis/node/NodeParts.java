@@ -23,6 +23,7 @@ import io.dsfm.ratis.node.monitoring.StatusReader;
 import io.dsfm.ratis.node.monitoring.StopNotices;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.FinalEntries;
+import io.dsfm.ratis.node.release.StateRecheck;
 import io.dsfm.ratis.node.release.stream.StreamWatch;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
@@ -86,6 +87,7 @@ final class NodeParts {
     private final Surroundings surroundings;
     private final StorageParts storage;
     private final DigestSchedule digests;
+    private final StateRecheck recheck;
     private final Execution execution;
     private final SnapshotParts snapshotParts;
     private final NodeVersions versions;
@@ -125,6 +127,7 @@ final class NodeParts {
         ExecutionParts executing = ExecutionParts.create(stored, storage, builds, archive, metrics, fatal);
         execution = executing.execution();
         digests = executing.digests();
+        recheck = executing.recheck();
         snapshotParts = SnapshotParts.create(stored, storage, execution, builds, fatal);
         snapshotParts
                 .loader()
@@ -445,6 +448,7 @@ final class NodeParts {
             snapshotParts.snapshots().awaitJob();
             versions.change().archive();
             if (shouldFlush) { // otherwise a write may hang, and the garbage collector closes the files
+                recheck.close();
                 stored.recovery().close();
                 stored.lastCalls().close();
             }

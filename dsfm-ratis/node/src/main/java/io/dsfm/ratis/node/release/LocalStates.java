@@ -30,12 +30,32 @@ public final class LocalStates {
     private final Executor releaseCycle;
     private final AtomicReference<@Nullable Agreed> unrecorded = new AtomicReference<>();
     private volatile Hold hold = Hold.NONE;
+    private volatile @Nullable StateRecheck recheck;
 
     LocalStates(List<Instance> instances, Arbitration arbitration, DivergenceAlarm alarm, Executor releaseCycle) {
         this.instances = instances;
         this.arbitration = arbitration;
         this.alarm = alarm;
         this.releaseCycle = releaseCycle;
+    }
+
+    /** Makes a lost count last through a restart. Call it before the instances start. */
+    public void recheckWith(StateRecheck afterRestart) {
+        recheck = afterRestart;
+    }
+
+    /** Repeats a count that this node has lost before its restart. Call it periodically. */
+    public void recheck() {
+        StateRecheck current = recheck;
+        if (current != null) {
+            current.tick(this);
+        }
+    }
+
+    /** Whether the state after this entry may be one that was outvoted before the restart. */
+    public boolean mayBeOutvoted(long index) {
+        StateRecheck current = recheck;
+        return current != null && current.doubts(index);
     }
 
     /** Returns each instance's vote, in ordinal order. */
@@ -93,15 +113,27 @@ public final class LocalStates {
 
     /** Quarantines the instances that had another state than {@code digest}. */
     public void quarantineOthers(StatePoint point, long digest) {
+        StateRecheck current = recheck;
+        if (current != null) {
+            current.onOutvoted(new OutvotedState(point, digest));
+        }
+        releaseCycle.execute(() -> instances.forEach(instance -> quarantineIfOther(instance, point, digest)));
+    }
+
+    /** Like {@link #quarantineOthers}, for one instance and a count that is already stored. */
+    void quarantine(Instance instance, StatePoint point, long digest, Runnable onDone) {
         releaseCycle.execute(() -> {
-            for (Instance instance : instances) {
-                if (vote(instance, point).contradicts(digest)) {
-                    raise(instance, point, digest);
-                    arbitration.distrust(instance.ordinal(), QuarantineReason.DISAGREED);
-                    arbitration.dissents.onOutvoted();
-                }
-            }
+            quarantineIfOther(instance, point, digest);
+            onDone.run();
         });
+    }
+
+    private void quarantineIfOther(Instance instance, StatePoint point, long digest) {
+        if (vote(instance, point).contradicts(digest)) {
+            raise(instance, point, digest);
+            arbitration.distrust(instance.ordinal(), QuarantineReason.DISAGREED);
+            arbitration.dissents.onOutvoted();
+        }
     }
 
     /** Raises the alarm for a difference in which nobody is outvoted. */
@@ -142,7 +174,9 @@ public final class LocalStates {
 
     /** The verdict on states. During a dispute, one of this node's may be the wrong one. */
     public Hold hold() {
-        return hold;
+        StateRecheck current = recheck;
+        Hold repeated = current == null ? Hold.NONE : current.hold();
+        return repeated.refusesRequests() ? repeated : hold;
     }
 
     public void hold(Hold current) {

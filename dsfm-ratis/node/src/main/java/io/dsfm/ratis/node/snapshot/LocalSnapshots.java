@@ -431,6 +431,9 @@ public final class LocalSnapshots {
         if (entry.index() < newest.index()) {
             return "the portable snapshot is newer";
         }
+        if (execution.release().states().mayBeOutvoted(entry.index())) {
+            return "it may have a state that was outvoted";
+        }
         // A committed entry may not have reached this node's disk before a power failure.
         boolean isInLog = entry.equals(newest) || execution.feed().termAt(entry.index()) == entry.term();
         return isInLog ? null : "its last entry is not in the log";

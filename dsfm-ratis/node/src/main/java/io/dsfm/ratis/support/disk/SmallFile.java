@@ -39,6 +39,7 @@ public enum SmallFile {
     PEER_FEATURES("peers-with-keys", Checksum.NONE, OnDamage.IGNORE),
     STAGED_JAR("staged-jar", Checksum.NONE, OnDamage.IGNORE),
     LAST_CALLS("last-calls", Checksum.IN_CONTENT, OnDamage.IGNORE),
+    OUTVOTED_STATE("outvoted-state", Checksum.LAST_LINE, OnDamage.IGNORE),
     CLEAN_SHUTDOWN("stopped-in-order", Checksum.IN_CONTENT, OnDamage.ASSUME_WORST),
     ACKNOWLEDGED_ENTRY("word-given", Checksum.IN_CONTENT, OnDamage.ASSUME_WORST),
     SYNCED_ENTRY("log-synced", Checksum.IN_CONTENT, OnDamage.REJOIN),

@@ -59,6 +59,7 @@ public final class StateProtocol {
     public void tick() {
         polls.removeIf(StatePoll::isComplete);
         polls.forEach(StatePoll::advance);
+        states.recheck();
         judge.tick(System.nanoTime());
     }
 
