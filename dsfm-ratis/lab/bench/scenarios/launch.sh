@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by the run.sh of compare, ledger, on-disk and variants. Builds the scenarios, and provides `scratch` and `launch`.
+# Sourced by the run.sh of compare, ledger, on-disk, recurring-bug and variants. Builds the scenarios, and provides `scratch` and `launch`.
 
 module=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 root=${module%/dsfm-ratis/lab/bench/scenarios}
