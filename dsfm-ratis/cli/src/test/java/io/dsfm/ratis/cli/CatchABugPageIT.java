@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of docs/start/catch-a-bug.md print what the page says, from the planted bug to the fixed leader. */
+/** The commands of docs/guides/catch-a-bug.md print what the page says, from the planted bug to the fixed leader. */
 @Tag("extended")
 final class CatchABugPageIT {
 
-    private static final Path PAGE = Path.of("../../docs/start/catch-a-bug.md");
+    private static final Path PAGE = Path.of("../../docs/guides/catch-a-bug.md");
 
     /** The page needs n1 to stay the leader, even if an overloaded machine delays its heartbeats. */
     private static final String SLOW_ELECTIONS =

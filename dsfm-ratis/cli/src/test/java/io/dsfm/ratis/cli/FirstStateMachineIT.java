@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class FirstStateMachineIT {
 
     private static final Path TUTORIAL = Path.of("../../docs/start/tutorial.md");
-    private static final Path COUNTER = Path.of("../../docs/guides/state-machine.md");
+    private static final Path COUNTER = Path.of("../../docs/start/state-machine.md");
     private static final Path TIMERS = Path.of("../../docs/guides/timers.md");
     /** Two nodes begin a group without the third, which a reader does not overtake, and a script may. */
     private static final String AWAIT_ALL_NODES = """

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "maelstrom",
         description = {
             "Tests your application's consistency with Maelstrom.",
-            "Run it in the project's folder. Three nodes run your jar while the network is partitioned, and a checker validates the history. A MaelstromMapping among the test classes translates the workload's messages (docs/guides/maelstrom.md).",
+            "Run it in the project's folder. Three nodes run your jar while the network is partitioned, and a checker validates the history. A MaelstromMapping among the test classes translates the workload's messages (docs/start/maelstrom.md).",
             "Downloads Maelstrom once, unless MAELSTROM_HOME names an unpacked copy, and needs gnuplot. Takes about two minutes. Exits with 5 unless the verdict is 'valid', and with 1 if the harness cannot run or the mapping throws."
         })
 final class MaelstromCommand extends DsfmCommand {

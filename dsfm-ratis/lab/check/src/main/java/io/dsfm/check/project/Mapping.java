@@ -34,7 +34,7 @@ public record Mapping(String className, List<Path> classPath) {
         Set<String> all = Implementations.of(MaelstromMapping.class, classPath, loader);
         if (all.isEmpty()) {
             throw CommandException.usage("found no MaelstromMapping in " + project.searchedPaths()
-                    + "; write one among the tests as docs/guides/maelstrom.md shows, and compile it with 'mvn package' or"
+                    + "; write one among the tests as docs/start/maelstrom.md shows, and compile it with 'mvn package' or"
                     + " 'gradle build', or set --test-classpath");
         }
         Map<String, List<String>> byWorkload = new TreeMap<>();

@@ -79,7 +79,7 @@ final class MappingTest {
     @Test
     void aProjectWithoutAMappingIsSentToTheGuide() {
         assertThatThrownBy(() -> Mapping.find(projectWith(), "lin-kv", ""))
-                .hasMessageContainingAll("found no MaelstromMapping in [" + classes, "docs/guides/maelstrom.md");
+                .hasMessageContainingAll("found no MaelstromMapping in [" + classes, "docs/start/maelstrom.md");
     }
 
     @Test
