@@ -30,6 +30,7 @@ final class FirstStateMachineIT {
 
     private static final Path TUTORIAL = Path.of("../../docs/start/tutorial.md");
     private static final Path COUNTER = Path.of("../../docs/start/state-machine.md");
+    private static final Path DEPLOY = Path.of("../../docs/start/deploy.md");
     private static final Path TIMERS = Path.of("../../docs/guides/timers.md");
     /** Two nodes begin a group without the third, which a reader does not overtake, and a script may. */
     private static final String AWAIT_ALL_NODES = """
@@ -138,7 +139,7 @@ final class FirstStateMachineIT {
     @Timeout(960)
     @Tag("extended")
     void counterGuidePrintsWhatItSays() throws Exception {
-        run(new Terminal(directory), COUNTER);
+        run(new Terminal(directory), COUNTER, DEPLOY);
     }
 
     @Test
@@ -148,9 +149,12 @@ final class FirstStateMachineIT {
         run(new Terminal(directory), TIMERS);
     }
 
-    /** Runs the commands of the page in one terminal session. */
-    private static void run(Terminal terminal, Path page) throws Exception {
-        List<Command> listed = Tutorial.read(page).commands();
+    /** Runs the commands of the pages in one terminal session. */
+    private static void run(Terminal terminal, Path... pages) throws Exception {
+        List<Command> listed = new ArrayList<>();
+        for (Path page : pages) {
+            listed.addAll(Tutorial.read(page).commands());
+        }
         assertThat(listed).hasSizeGreaterThan(10);
         List<Command> commands = new ArrayList<>();
         for (Command command : listed) {
