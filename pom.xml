@@ -59,7 +59,7 @@
 
     <properties>
         <!-- The version of DSFM. VersionTest names the pages and the chart that must follow it. -->
-        <revision>1.2.0</revision>
+        <revision>1.3.0</revision>
 
         <maven.compiler.release>17</maven.compiler.release>
         <!-- javac's -Werror; while experimenting: -Dmaven.compiler.failOnWarning=false -->

@@ -2,5 +2,5 @@ apiVersion: v2
 name: dsfm
 description: A DSFM group, which replicates a state machine with Raft
 type: application
-version: 1.2.0
-appVersion: 1.2.0
+version: 1.3.0
+appVersion: 1.3.0

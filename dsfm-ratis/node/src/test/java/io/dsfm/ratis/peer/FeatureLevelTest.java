@@ -17,7 +17,7 @@ final class FeatureLevelTest {
 
     /** What each released version declares. Add a version here when it is released. */
     private static final List<Map.Entry<String, Integer>> RELEASED =
-            List.of(Map.entry("1.0.0", 7), Map.entry("1.1.0", 8), Map.entry("1.2.0", 9));
+            List.of(Map.entry("1.0.0", 7), Map.entry("1.1.0", 8), Map.entry("1.2.0", 9), Map.entry("1.3.0", 10));
 
     @Test
     void numbersAreConsecutiveAndEndWithTheLatest() {
