@@ -1,5 +1,8 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.application.jar.MachineSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,6 +60,11 @@ final class LifecycleTest {
                     ((java.util.function.Consumer<String>) System.getProperties().get("lifecycle.listener")).accept(call);
                 }
 
+                /** Like an in-memory database, which keeps its tables in its driver's static fields. */
+                abstract static class Database implements java.sql.Driver {
+                    static int rows;
+                }
+
                 static class Machine implements StateMachine, AutoCloseable {
                     static { report("initialize"); }
                     static int staticRows;
@@ -72,7 +80,8 @@ final class LifecycleTest {
 
                     int add(int rows) {
                         return switch (store) {
-                            case "fields", "lazy" -> ownRows += rows;
+                            case "fields", "lazy", "lazy with header", "no snapshots" -> ownRows += rows;
+                            case "database" -> Database.rows += rows;
                             case "static" -> staticRows += rows;
                             default -> addToFile(rows);
                         };
@@ -88,17 +97,33 @@ final class LifecycleTest {
                     }
 
                     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-                        digest = store.equals("lazy") ? ownRows + 101 : digest + 1;
+                        digest = store.startsWith("lazy") ? ownRows + 101 : digest + 1;
                         outputs.reply(new byte[] {(byte) add(1)});
                         report("execute");
                     }
                     public byte[] query(ByteBuffer query) { return new byte[] {(byte) add(0)}; }
-                    public void writeSnapshot(OutputStream out) throws IOException { out.write(add(0)); }
+                    public void writeSnapshot(OutputStream out) throws IOException {
+                        if (store.equals("no snapshots")) {
+                            throw new AssertionError("not implemented");
+                        }
+                        out.write(add(0));
+                        if (store.equals("lazy with header")) {
+                            out.write(1);
+                        } else if (store.equals("database")) {
+                            out.write((int) digest);
+                            out.write(new byte[100 * add(0)]);
+                        }
+                    }
                     public void restoreSnapshot(InputStream in) throws IOException {
                         report("restore");
                         int rows = in.read();
-                        digest = rows + (store.equals("lazy") ? 100 : 0);
+                        digest = rows + (store.startsWith("lazy") ? 100 : 0);
+                        if (store.equals("database")) {
+                            digest = in.read();
+                            Database.rows = rows;
+                        }
                         add(Math.max(0, rows - add(0)));
+                        in.readAllBytes();
                     }
                     public long digest() { return digest; }
                     public void close() { report("close"); }
@@ -268,6 +293,29 @@ final class LifecycleTest {
 
         assertAllNodesHave(2);
         assertCalls("close", "create", "restore", "close", "create");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lazy with header", "no snapshots"})
+    void aCorrectMachineSurvivesARollbackBeforeItsFirstSnapshot(String store) throws Exception {
+        start(store, "rows", "rows", "rows");
+
+        rollBackSecondRow();
+
+        assertAllNodesHave(2);
+        assertThat(group.node("n1").parts().execution().alarm().quarantines()).isZero();
+    }
+
+    @Test
+    void rowsBehindAStoredDigestAreRemovedFromTheInstancesOwnClasses() throws Exception {
+        start("database", "rows", "rows", "rows");
+
+        try (var logged = new LoggedLines(MachineSource.class, Level.WARN)) {
+            rollBackSecondRow();
+
+            assertAllNodesHave(2);
+            assertThat(logged.lines()).singleElement().asString().contains("restores the initial state");
+        }
     }
 
     /** Has n1 execute an input in an entry that is never committed. The client then sends it to the new leader. */

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.jar;
 
+import java.util.Arrays;
 import io.dsfm.ratis.application.jar.jvm.IsolationError;
 import io.dsfm.ratis.application.jar.jvm.Registries;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -39,6 +40,8 @@ final class ClassCopy {
     private final Queue<Class<?>> threadLocalUsers = new ConcurrentLinkedQueue<>();
     private volatile boolean isRetired;
     private volatile boolean hasRun;
+    private volatile boolean usesJdbc;
+    private volatile @Nullable Long lastDigest;
     private volatile @Nullable List<StateMachineProvider> providers;
 
     ClassCopy(ClassLoader loader, Registries registries, ClassCopies siblings) {
@@ -60,6 +63,9 @@ final class ClassCopy {
         registries.providers().onDefined(type);
         if (new String(classFile, StandardCharsets.ISO_8859_1).contains("ThreadLocal;")) {
             threadLocalUsers.add(type);
+        }
+        if (Arrays.stream(type.getInterfaces()).anyMatch(each -> each.getName().equals("java.sql.Driver"))) {
+            usesJdbc = true;
         }
     }
 
@@ -112,6 +118,21 @@ final class ClassCopy {
     /** Whether a machine has executed or restored anything since the copy was last found free of {@link Leftovers}. */
     boolean hasRun() {
         return hasRun;
+    }
+
+    /** Whether the copy has defined a JDBC driver, which may keep a database in its static fields. */
+    boolean usesJdbc() {
+        return usesJdbc;
+    }
+
+    /** The digest with which the last machine was closed, or null if it was not {@linkplain JarMachine#recordLastDigest recorded}. */
+    @Nullable
+    Long lastDigest() {
+        return lastDigest;
+    }
+
+    void onClosing(@Nullable Long digest) {
+        lastDigest = digest;
     }
 
     void onRestoring() {

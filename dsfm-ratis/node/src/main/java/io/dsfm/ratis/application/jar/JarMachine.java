@@ -38,6 +38,8 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     private boolean hasExecuted;
+    private boolean recordsLastDigest;
+    private boolean hasSnapshot;
 
     /** Why the machine may execute nothing until its state is replaced, or null. */
     private volatile @Nullable String refusal;
@@ -87,6 +89,20 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
         refusal = why;
     }
 
+    /** Has {@link #close} tell the classes the digest, for {@link Leftovers}. */
+    void recordLastDigest() {
+        recordsLastDigest = true;
+    }
+
+    /** Only a replay from the initial state needs it. Once there is a snapshot, the state may be large, and its digest slow. */
+    private @Nullable Long lastDigest() {
+        try {
+            return hasExecuted && !hasSnapshot ? Long.valueOf(digest()) : null;
+        } catch (RuntimeException | Error e) {
+            return null;
+        }
+    }
+
     private void onExecuting() {
         if (!hasExecuted) {
             if (refusal != null) {
@@ -99,6 +115,7 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
 
     private void onRestoring() {
         refusal = null;
+        hasSnapshot = true;
         classes.onRestoring();
     }
 
@@ -186,6 +203,7 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
         contextLoader.run(() -> machine.writeSnapshot(out));
+        hasSnapshot = true;
     }
 
     @Override
@@ -231,6 +249,9 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
 
     @Override
     public void close() throws Exception {
+        if (recordsLastDigest && !isClosed.get()) {
+            classes.onClosing(lastDigest());
+        }
         try {
             if (machine instanceof AutoCloseable closeable) {
                 contextLoader.run(closeable::close);
@@ -257,6 +278,7 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
     public final Freezable.View freeze() {
         Freezable.View view =
                 Objects.requireNonNull(contextLoader.call(((Freezable) machine)::freeze), "freeze() returned null");
+        hasSnapshot = true;
         return contextLoader.wrap(Freezable.View.class, view);
     }
 

@@ -1,53 +1,36 @@
 package io.dsfm.ratis.application.jar;
 
-import io.dsfm.statemachine.StateMachine;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
+import io.dsfm.ratis.application.jar.LeftoverProbe.Finding;
+import java.io.ByteArrayInputStream;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether a variant's new machine still sees the data of a closed one, such as the rows of a named in-memory database.
  * A replay would then apply its inputs twice, and a digest that the machine maintains itself would not show that.
  *
- * <p>It looks only when classes that have run are needed for another machine, as after a rollback. It then creates a machine,
- * has it restore its own snapshot, and closes it. That machine must have the first one's digest, before and after.
+ * <p>It looks only when classes that have run are needed for another machine, as after a rollback. It then creates a machine for a
+ * {@link LeftoverProbe}, and closes it. If that raises a doubt, it compares a probe in new classes.
  *
  * <p>Threading: any thread that owns the classes that it passes.
  */
 final class Leftovers {
 
-    /** A larger initial state is examined only once, because that would otherwise slow down each restore. */
-    private static final long REPEATED_BYTES_MAX = 1 << 20;
+    /** The snapshot of an empty database has a header, a digest and an end mark at most. */
+    private static final long EMPTY_BYTES_MAX = 32;
 
     /** Where a closed machine's data remains. */
     private enum Place {
         NOT_FOUND,
         /** Nowhere, or the machine's snapshot methods cannot show it. It is not looked for again. */
         NOWHERE,
-        /** In static fields, so each machine gets new classes. */
+        /** In static fields that a restore replaces, so the initial state is restored before each machine. */
+        REPLACEABLE,
+        /** In other static fields, so each machine gets new classes. */
         CLASSES,
         /** In a file or the like, so a new machine executes nothing unless a snapshot has replaced its state. */
         OUTSIDE
-    }
-
-    private enum Finding {
-        NONE,
-        /** The machine does not restore its own snapshot. The restored rows may clash with the old ones. */
-        REFUSES_OWN,
-        /** The restore changes the digest and the data, so the snapshot methods are at fault, or add to the old rows. */
-        CHANGES_IN_RESTORE,
-        /** The restore changes only the digest, which did not cover the data before. */
-        HIDDEN_DATA,
-        OTHER_DIGEST
     }
 
     private final ClassCopies copies;
@@ -55,6 +38,9 @@ final class Leftovers {
     private volatile Place place = Place.NOT_FOUND;
     private volatile boolean isFirst = true;
     private volatile @Nullable Long initialDigest;
+
+    /** The probe in new classes, once data was found in used ones. */
+    private volatile LeftoverProbe initial = LeftoverProbe.NOTHING;
 
     Leftovers(ClassCopies copies, String variant) {
         this.copies = copies;
@@ -71,11 +57,15 @@ final class Leftovers {
                 initialDigest = null; // the next call quarantines the machine
             }
         }
+        if (place == Place.NOT_FOUND) {
+            machine.recordLastDigest();
+        }
         if (place == Place.OUTSIDE) {
             machine.requireRestore(
                     "create() does not return the initial state: the new state machine still has the data of the"
-                            + " last one, in a file or a database, or does not restore its own snapshot. Empty that store in create(),"
-                            + " and restart the node: variant=" + variant);
+                            + " last one, in a file or a database, or a restore of its own snapshot changes its digest."
+                            + " Empty that store in create(), or correct the digest, and restart the node: variant="
+                            + variant);
         }
     }
 
@@ -89,45 +79,92 @@ final class Leftovers {
         if (!held.hasRun() || place == Place.NOWHERE || place == Place.OUTSIDE) {
             return held;
         }
-        if (place == Place.CLASSES) {
+        if (place == Place.REPLACEABLE && tryReset(held, factory)) {
+            return held;
+        }
+        if (place != Place.NOT_FOUND) {
             return replace(held, copies.takeNew());
         }
         if (held.isShared()) {
             return held; // a restore could change the open machine's data
         }
-        Finding found = examine(held, factory);
-        return found == Finding.NONE ? held : tryNewClasses(held, factory, found, warn);
+
+        LeftoverProbe used = probe(held, factory);
+        // A digest that the snapshot stores hides any rows, and an in-memory database keeps them without a static field of the application.
+        boolean mayHaveRows = held.usesJdbc() && used.bytes > EMPTY_BYTES_MAX;
+        if (used.finding != Finding.NONE || mayHaveRows) {
+            return tryNewClasses(held, factory, used, warn);
+        }
+        if (used.isLarge()) {
+            place = Place.NOWHERE; // further probes would slow down each restore
+        }
+        return held;
     }
 
     private ClassCopy tryNewClasses(
-            ClassCopy held, Function<ClassCopy, JarMachine> factory, Finding found, Consumer<String> warn) {
+            ClassCopy held, Function<ClassCopy, JarMachine> factory, LeftoverProbe used, Consumer<String> warn) {
         ClassCopy fresh = copies.takeNew();
-        Finding again = found;
+        LeftoverProbe again = used;
         try {
-            again = examine(fresh, factory);
+            again = probe(fresh, factory);
         } catch (RuntimeException | LinkageError e) {
             warn.accept("cannot load the application's classes again: variant=" + variant + ", " + e);
         }
-        if (again == Finding.NONE) {
-            warn.accept(
-                    "a new state machine still sees the data of the last one, through a static field or an in-memory database,"
-                            + " so each gets new classes from now on; drop that data in close(): variant=" + variant);
-            place = Place.CLASSES;
-            return replace(held, fresh);
-        }
 
-        copies.discard(fresh);
-        fresh.release();
-        // If no input has run, faulty snapshot methods are the likely cause. The log must then still replay.
-        boolean isOutside = found == Finding.OTHER_DIGEST
-                || found == Finding.HIDDEN_DATA
-                || (found == Finding.CHANGES_IN_RESTORE && copies.hasExecuted());
-        if (isOutside) {
+        if (hasLessData(again, used)) {
+            initial = again;
+            place = tryReset(held, factory) ? Place.REPLACEABLE : Place.CLASSES;
+            warn.accept("a new state machine still sees the data of the last one, through a static field or an in-memory database,"
+                    + (place == Place.CLASSES ? " so each gets new classes" : " so each restores the initial state")
+                    + " from now on; drop that data in close(): variant=" + variant);
+        } else if (isOutside(used, held)) {
             place = Place.OUTSIDE;
         } else if (copies.hasExecuted()) {
             place = Place.NOWHERE;
         }
+
+        if (place == Place.CLASSES) {
+            return replace(held, fresh);
+        }
+        copies.discard(fresh);
+        fresh.release();
         return held;
+    }
+
+    private static boolean hasLessData(LeftoverProbe fresh, LeftoverProbe used) {
+        boolean isSmaller = fresh.bytes < used.bytes;
+        return switch (fresh.finding) {
+            case NONE -> used.finding != Finding.NONE || isSmaller;
+            case HIDDEN_DATA -> isSmaller; // its digest is cached
+            default -> false;
+        };
+    }
+
+    /** Judges a finding that new classes have not changed. */
+    private boolean isOutside(LeftoverProbe used, ClassCopy held) {
+        Long lastDigest = held.lastDigest();
+        return switch (used.finding) {
+            case OTHER_DIGEST -> true;
+            // A cached digest changes too, but not to that of the closed machine.
+            case HIDDEN_DATA -> lastDigest == null || lastDigest == used.restoredDigest;
+            // If no input has run, faulty snapshot methods are the likely cause. The log must then still replay.
+            case CHANGES_IN_RESTORE -> copies.hasExecuted();
+            case NONE, REFUSES_OWN -> false;
+        };
+    }
+
+    /** Restores the initial state over the data, and returns whether none is left. New classes would leave it in the heap. */
+    private boolean tryReset(ClassCopy held, Function<ClassCopy, JarMachine> factory) {
+        byte[] snapshot = initial.snapshot;
+        if (snapshot == null || held.isShared()) {
+            return false;
+        }
+        try (JarMachine machine = factory.apply(held)) {
+            machine.restoreSnapshot(new ByteArrayInputStream(snapshot));
+        } catch (Exception | Error e) {
+            return false;
+        }
+        return probe(held, factory).isSameAs(initial);
     }
 
     private ClassCopy replace(ClassCopy held, ClassCopy fresh) {
@@ -135,84 +172,17 @@ final class Leftovers {
         return fresh;
     }
 
-    private Finding examine(ClassCopy classes, Function<ClassCopy, JarMachine> factory) {
+    private LeftoverProbe probe(ClassCopy classes, Function<ClassCopy, JarMachine> factory) {
         JarMachine machine = factory.apply(classes);
-        Finding found = Finding.NONE;
+        LeftoverProbe found = LeftoverProbe.NOTHING;
         try (machine) {
-            found = examine(machine);
-        } catch (Exception e) {
-            return onExamined(classes, found); // an application need not support snapshots, and close() may throw
+            found = LeftoverProbe.of(machine, initialDigest);
+        } catch (Exception | Error e) {
+            // An application need not support snapshots, and close() may throw.
         }
-        return onExamined(classes, found);
-    }
-
-    private static Finding onExamined(ClassCopy classes, Finding found) {
-        if (found == Finding.NONE) {
+        if (found.finding == Finding.NONE) {
             classes.onClean();
         }
         return found;
-    }
-
-    private Finding examine(StateMachine machine) throws IOException {
-        long digest = machine.digest();
-        Long expected = initialDigest;
-        if (expected != null && digest != expected) {
-            return Finding.OTHER_DIGEST;
-        }
-
-        try (FileChannel spool = FileChannel.open(
-                Files.createTempFile("dsfm-state-", ".tmp"),
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE)) {
-            Written before = write(machine, Channels.newOutputStream(spool));
-            boolean isLarge = spool.size() > REPEATED_BYTES_MAX;
-            try {
-                machine.restoreSnapshot(new BufferedInputStream(Channels.newInputStream(spool.position(0))));
-            } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                return Finding.REFUSES_OWN;
-            }
-            // A snapshot of zeros holds no data, even if a cached digest is first computed in the restore.
-            if (machine.digest() != digest && before.hasData) {
-                Written after = write(machine, OutputStream.nullOutputStream());
-                return after.checksum.getValue() == before.checksum.getValue()
-                        ? Finding.HIDDEN_DATA
-                        : Finding.CHANGES_IN_RESTORE;
-            }
-            if (isLarge && place == Place.NOT_FOUND) {
-                place = Place.NOWHERE;
-            }
-            return Finding.NONE;
-        }
-    }
-
-    private static Written write(StateMachine machine, OutputStream target) throws IOException {
-        Written written = new Written(target);
-        machine.writeSnapshot(written);
-        written.flush();
-        return written;
-    }
-
-    /** Summarizes a snapshot on its way. A machine may close it, which leaves the target open. */
-    private static final class Written extends OutputStream {
-        private final OutputStream target;
-        private final CRC32C checksum = new CRC32C();
-        private boolean hasData;
-
-        Written(OutputStream target) {
-            this.target = new BufferedOutputStream(target);
-        }
-
-        @Override
-        public void write(int value) throws IOException {
-            hasData |= (byte) value != 0;
-            checksum.update(value);
-            target.write(value);
-        }
-
-        @Override
-        public void flush() throws IOException {
-            target.flush();
-        }
     }
 }
