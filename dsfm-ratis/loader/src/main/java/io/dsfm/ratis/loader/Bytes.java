@@ -31,7 +31,12 @@ record Bytes(@Nullable Form chosen, Origin origin, Notations notations) {
     /** Words and identifiers, which Base64 rarely resembles. */
     private static final Pattern WORD = Pattern.compile("[A-Z]?[^A-Z]*+");
 
+    /** Text such as {@code was=}, which is Base64 with padding by chance. */
+    private static final Pattern PADDED_WORD = Pattern.compile("[A-Za-z][a-z]++=++");
+
     private static final Pattern UPPER_CASE = Pattern.compile("[^a-z]*+");
+
+    private static final String BASE64_OPTION = "--bytes base64";
 
     private enum Reading {
         /** {@code abcd} is not hexadecimal. */
@@ -109,16 +114,20 @@ record Bytes(@Nullable Form chosen, Origin origin, Notations notations) {
 
     private Form useBase64(Cell cell) {
         String text = cell.text().strip();
-        notations.of(Reading.DIGITS_ARE_BASE64, cell.column()).hint();
+        notations.of(Reading.DIGITS_ARE_BASE64, cell.column()).hint(BASE64_OPTION);
         boolean isPadded = text.endsWith("=");
         // Protobuf's JSON mapping prescribes Base64, so it takes less to believe it there.
         boolean looksLikeText = WORD.matcher(text).matches()
                 || (origin != Origin.JSON && UPPER_CASE.matcher(text).matches());
+        if (isPadded && origin != Origin.JSON && PADDED_WORD.matcher(text).matches()) {
+            notations.of(Form.BASE64, cell.column()).presume(BASE64_OPTION);
+            return use(cell, Form.BASE64, /* isCertain= */ false);
+        }
         if (isPadded || looksLikeText) {
             return use(cell, Form.BASE64, isPadded);
         }
         Evidence isBase64 = notations.useOnly(Form.BASE64, cell, () -> readings(cell));
-        isBase64.hint();
+        isBase64.hint(BASE64_OPTION);
         if (origin != Origin.JSON) { // it may still be text such as UserName
             isBase64.warnUnlessConfirmed(() -> readings(cell));
         }

@@ -32,12 +32,16 @@ final class DialectDetector {
     /** Excel also quotes commas between tabs, and DuckDB quotes a number sign. */
     private static final Pattern NEEDS_QUOTES = Pattern.compile("^$|[,#]");
 
+    private static final String CSV_OPTION = "--dialect csv";
+
     private static final String UNQUOTED =
             "text with a quotation mark (--dialect plain, or copy for PostgreSQL's text format)";
 
     private enum Reading {
         /** Backslashes are text. */
         NOT_COPY,
+        /** In a column of text, {@code \N} is a missing value. */
+        ESCAPED_NULL,
         /** An empty cell is a missing value. */
         EMPTY_IS_MISSING,
         /** Quotation marks around a cell are not part of its text. */
@@ -50,6 +54,7 @@ final class DialectDetector {
     private final boolean isLikeSpreadsheet;
 
     private final Evidence notCopy;
+    private final Evidence escapedNull;
     private final Evidence quoting;
     private final Evidence emptyIsMissing;
     private final BitSet quotedColumns = new BitSet();
@@ -62,6 +67,7 @@ final class DialectDetector {
         this.header = header;
         isLikeSpreadsheet = layout.hasHeader() && head.hasCarriageReturns();
         notCopy = notations.of(Reading.NOT_COPY);
+        escapedNull = notations.of(Reading.ESCAPED_NULL);
         quoting = notations.of(Reading.QUOTING);
         emptyIsMissing = notations.of(Reading.EMPTY_IS_MISSING);
     }
@@ -105,7 +111,31 @@ final class DialectDetector {
                     "CSV (--dialect csv)",
                     "PostgreSQL's text format (--dialect copy), since " + copySignature.describe());
         }
+        observeEscapedNulls(file);
         return Dialect.COPY;
+    }
+
+    /** In CSV with tabs, {@code \N} would be text. Only a column that cannot hold text rules that out. */
+    private void observeEscapedNulls(InputFile file) throws IOException {
+        try (CellReader all = new CellReader(file.open(), layout, Dialect.COPY)) {
+            all.readHeader();
+            for (Row row = all.next(); row != null; row = all.next()) {
+                for (int i = 0; i < row.cells().size(); i++) {
+                    if (row.cells().get(i) == null && header.field(i) != null) {
+                        observeEscapedNull(header.cell(row, i).withText("\\N"), header.field(i));
+                    }
+                }
+            }
+        }
+    }
+
+    private void observeEscapedNull(Cell cell, FieldDescriptor field) {
+        if (Values.mayBeText(field)) {
+            escapedNull.warnUnlessConfirmed(
+                    () -> cell.ambiguity("a missing value (--dialect copy)", "that text (--dialect csv --null '')"));
+        } else {
+            escapedNull.confirm();
+        }
     }
 
     /** Gathers the evidence of a row that was read without escapes. */
@@ -137,7 +167,7 @@ final class DialectDetector {
     /** Adds the evidence that only the whole file gives: some programs quote every cell of a text column. */
     void onEnd() {
         if (rows > 1 && quotedColumns.stream().anyMatch(column -> !unquotedColumns.get(column))) {
-            quoting.presume("--dialect csv");
+            quoting.presume(CSV_OPTION);
         }
     }
 
@@ -175,24 +205,32 @@ final class DialectDetector {
             }
         } else if (NEEDS_QUOTES.matcher(text).find()) {
             if (isLikeSpreadsheet || !text.contains(",")) {
-                quoting.hint();
+                quoting.hint(CSV_OPTION);
+            }
+            if (isText && mayBeUnquoted()) {
+                quoting.warnUnlessConfirmed(() -> quotesOrText(cell));
             }
         } else if (isText && mayBeUnquoted()) {
-            quoting.doubt(() -> cell.withText('"' + text + '"').ambiguity("a quoted cell (--dialect csv)", UNQUOTED));
+            quoting.doubt(() -> quotesOrText(cell));
         }
+    }
+
+    private static Cell.Refusal quotesOrText(Cell cell) {
+        return cell.withText('"' + cell.text() + '"').ambiguity("a quoted cell (--dialect csv)", UNQUOTED);
     }
 
     private void checkUnquoted(Cell cell, FieldDescriptor field) {
         String text = cell.text();
         boolean mayBeEmptyText = text.isEmpty() && field.hasPresence() && Values.isText(field);
         boolean mayBeCopy = copySignature != null || (isOftenUnquoted() && !isLikeSpreadsheet);
-        if (mayBeEmptyText && mayBeCopy) {
+        if (mayBeEmptyText && (mayBeCopy || !layout.hasHeader())) {
             Supplier<Cell.Refusal> readings =
                     () -> cell.ambiguity("a missing value (--dialect csv)", "empty text (--dialect copy)");
-            if (copySignature == null && layout.hasHeader()) {
-                emptyIsMissing.warnUnlessConfirmed(readings);
-            } else {
+            boolean isLikeCopy = copySignature != null || (isOftenUnquoted() && !layout.hasHeader());
+            if (isLikeCopy) {
                 emptyIsMissing.doubt(readings);
+            } else {
+                emptyIsMissing.warnUnlessConfirmed(readings);
             }
         }
         if (text.contains("\\") && COPY_TEXT.matcher(text).matches()) {
@@ -208,7 +246,8 @@ final class DialectDetector {
             notCopy.doubt(() -> textOrEscapes(cell));
         } else if (WINDOWS_PATH.matcher(text).matches()
                 || UNLIKELY_ESCAPE.matcher(text).find()) {
-            notCopy.hint();
+            notCopy.hint(CSV_OPTION);
+            notCopy.warnUnlessConfirmed(() -> textOrEscapes(cell));
         } else if (isOftenUnquoted()) {
             notCopy.doubt(() -> textOrEscapes(cell));
         } else {

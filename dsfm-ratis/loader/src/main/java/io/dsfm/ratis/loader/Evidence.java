@@ -51,8 +51,12 @@ final class Evidence {
         confirmations++;
     }
 
-    /** Records a cell that fits only the usual reading, but may be a typo or chance. It confirms just one doubtful cell. */
-    void hint() {
+    /**
+     * Records a cell that fits only the reading of {@code option}, but may be a typo or chance. It lets just one doubtful cell
+     * load, with a warning.
+     */
+    void hint(String option) {
+        supportedOption = option;
         hints++;
     }
 
@@ -94,7 +98,7 @@ final class Evidence {
         if (isDisputed || unsettled > supportedDoubts) {
             throw firstAmbiguity;
         }
-        if (unsettled > 0) {
+        if (doubts > 0) {
             notices.accept("warning: " + firstAmbiguity.getMessage() + "; " + supportedOption
                     + " is assumed, but no cell proves it");
         } else if (warning != null) {

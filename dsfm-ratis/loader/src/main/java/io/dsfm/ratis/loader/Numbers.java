@@ -205,10 +205,10 @@ final class Numbers {
         Evidence paddedFraction = notations.of(Reading.PADDED_FRACTION, column);
         Evidence thousands = notations.of(Reading.THOUSANDS, column);
         notations.of(Reading.IMPLIED_POINT, column).confirm();
-        thousands.hint();
+        thousands.hint(option);
         if (NEARLY_THOUSANDS.matcher(text).matches()) {
             fraction.support(option, CELLS_PER_SHORT_CELL);
-            paddedFraction.hint();
+            paddedFraction.hint(option);
         } else if (DAMAGED_THOUSANDS.matcher(text).matches()) {
             fraction.support(option, CELLS_PER_SHORT_CELL);
             paddedFraction.support(option, CELLS_PER_SHORT_CELL);

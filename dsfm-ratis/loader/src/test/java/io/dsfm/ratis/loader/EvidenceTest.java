@@ -128,6 +128,38 @@ final class EvidenceTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            id\tprice~\t1.500~\t2.250~\t3.750~\t1.50~\t2.25~\t3.75 => "price":1.5 => --decimal=point
+            price~"2,500"~12.5 => "price":2500 => --decimal=point
+            id\tnote~1\t"a"~2\tb~3\t"#1" => "id":1,"note":"a" => --dialect=csv
+            id\tnote~1\t"Well, yes"~2\tb => "id":1,"note":"Well, yes" => --dialect=csv
+            id\tnote~1\t\\N~2\tb => "id":1 => --dialect=copy
+            id,note~1,Q:\\nfoo => "id":1,"note":"Q:\\\\nfoo" => --dialect=csv
+            code~size~mode~page~was= => "code":"size" => --bytes=base64
+            """)
+    void warnsOfAReadingThatMayBeChanceUntilAnOptionChoosesIt(String lines, String firstRequest, String option)
+            throws IOException {
+        String text = lines.replace('~', '\n');
+
+        assertFirstRequest(lines, firstRequest);
+        assertThat(notices(text)).singleElement().asString().contains("warning: line 2", option.replace('=', ' '));
+        assertThat(notices(text, option)).isEmpty();
+    }
+
+    @Test
+    void warnsOfAnEmptyCellInAFileWithoutAHeaderThatMayBeFromCopy() throws IOException {
+        String columns = "--columns=id,note";
+
+        assertThat(notices("1,\n2,a\n", columns)).singleElement().asString().contains("empty text (--dialect copy)");
+        assertThat(notices("1,\n2,\"a,b\"\n", columns)).isEmpty();
+    }
+
+    @Test
+    void anEscapedNullInAColumnOfNumbersConfirmsThoseInText() throws IOException {
+        assertThat(notices("id\tnote\n1\t\\N\n\\N\tb\n")).isEmpty();
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiterString = "=>", textBlock = """
             id\tprice~ => 1\t1.234~ => 1\t3.45
             id;price~ => 1;1,234~ => 1;3,4
