@@ -161,9 +161,10 @@ public final class Deployment {
         keeper.copyConfigured();
         String[] fields =
                 SmallFile.STAGED_JAR.readOrIgnore(config.dataDirectory()).split(" ", -1);
-        if (fields.length > 1) {
+        if (fields.length > 2) {
+            boolean hasShadow = !fields[2].equals("false"); // so that damage cannot waive the comparison
             staged = store.find(fields[0])
-                    .map(jar -> new Staged(jar, Long.parseLong(fields[1]), Boolean.parseBoolean(fields[2])))
+                    .map(jar -> new Staged(jar, Long.parseLong(fields[1]), hasShadow))
                     .orElse(null);
         }
     }

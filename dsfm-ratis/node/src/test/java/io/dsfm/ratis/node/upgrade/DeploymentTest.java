@@ -19,6 +19,7 @@ import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -137,6 +138,18 @@ final class DeploymentTest extends JarFixture {
         resumeAndTick();
 
         assertThat(deployment.jarFor(NEXT_VERSION, false)).isEqualTo(jar);
+        assertThat(deployment.isShadowPending(NEXT_VERSION)).isTrue();
+    }
+
+    @Test
+    void aDamagedRecordOfAStagedJarDoesNotWaiveItsShadow() throws Exception {
+        isCaughtUp = false; // so that the shadow does not start
+        deploy(jar(NEXT_VERSION, ""), true);
+        Path record = config.dataDirectory().resolve("staged-jar");
+        Files.writeString(record, Files.readString(record).replace("true", "trud"));
+
+        resumeAndTick();
+
         assertThat(deployment.isShadowPending(NEXT_VERSION)).isTrue();
     }
 

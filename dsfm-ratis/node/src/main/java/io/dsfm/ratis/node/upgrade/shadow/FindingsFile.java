@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.StringValue;
+import com.google.protobuf.UnknownFieldSet;
 import io.dsfm.ratis.application.jar.ApplicationClassPath;
 import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.config.DurableFile;
@@ -33,6 +34,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +47,9 @@ import org.slf4j.LoggerFactory;
 final class FindingsFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(FindingsFile.class);
+
+    /** The checksum is an unknown field of the findings, which earlier versions ignore and do not write. */
+    private static final int CHECKSUM_FIELD = 1_000;
 
     private final Path directory;
     private final String name;
@@ -116,7 +121,7 @@ final class FindingsFile {
     VersionComparison read(int earlierVersion) throws IOException {
         try (InputStream in = Files.newInputStream(directory.resolve(name))) {
             boolean isSameBuild = StringValue.of(fingerprint).equals(StringValue.parseDelimitedFrom(in));
-            VersionComparison found = VersionComparison.parseFrom(in);
+            VersionComparison found = readFindings(in);
             if (isSameBuild && found.getEarlierVersion() == earlierVersion) {
                 return found;
             }
@@ -126,6 +131,36 @@ final class FindingsFile {
             LOG.warn("the shadow's saved findings are damaged, starting over: file={}", directory.resolve(name));
         }
         return VersionComparison.getDefaultInstance();
+    }
+
+    private static VersionComparison readFindings(InputStream in) throws IOException {
+        VersionComparison stored = VersionComparison.parseFrom(in);
+        UnknownFieldSet unknown = stored.getUnknownFields();
+        if (unknown.isEmpty()) {
+            return stored;
+        }
+        VersionComparison found = stored.toBuilder()
+                .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                .build();
+        if (!unknown.equals(checksumOf(found))) {
+            throw new InvalidProtocolBufferException("checksum mismatch");
+        }
+        return found;
+    }
+
+    /** The checksum comes first, so that a truncated file does not look like one of an earlier version. */
+    private static void writeFindings(VersionComparison found, OutputStream out) throws IOException {
+        checksumOf(found).writeTo(out);
+        found.writeTo(out);
+    }
+
+    private static UnknownFieldSet checksumOf(VersionComparison found) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(found.toByteArray());
+        UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder()
+                .addFixed32((int) checksum.getValue())
+                .build();
+        return UnknownFieldSet.newBuilder().addField(CHECKSUM_FIELD, field).build();
     }
 
     /** Returns findings without the inputs and outputs that they quote. */
@@ -142,7 +177,7 @@ final class FindingsFile {
             try (InputStream in = Files.newInputStream(file)) {
                 Objects.requireNonNullElse(StringValue.parseDelimitedFrom(in), StringValue.of(""))
                         .writeDelimitedTo(content);
-                countsOf(VersionComparison.parseFrom(in)).writeTo(content);
+                writeFindings(countsOf(readFindings(in)), content);
                 DurableFile.write(directory, file.getFileName().toString(), content.toByteArray());
             } catch (InvalidProtocolBufferException | NoSuchFileException e) {
                 Files.deleteIfExists(file);
@@ -158,7 +193,7 @@ final class FindingsFile {
     void write(VersionComparison found) throws IOException {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         StringValue.of(fingerprint).writeDelimitedTo(content);
-        found.writeTo(content);
+        writeFindings(found, content);
         DurableFile.write(directory, name, content.toByteArray());
     }
 }
