@@ -6,7 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.replica.Versions;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile;
+import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
+import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.stored.snapshot.WriteControl;
 import io.dsfm.ratis.stored.verify.DirectoryCheck;
 import io.dsfm.ratis.stored.verify.FileCheck;
 import io.dsfm.ratis.stored.verify.Finding;
@@ -69,6 +76,31 @@ final class VerifyTest extends ReplayedGroup {
         for (Path file : find("n1", "log_.*|snapshot\\.\\d+_\\d+")) {
             assertThat(FileCheck.of(file).damage()).isEmpty();
         }
+    }
+
+    @Test
+    void findsDamageInALocalSnapshotAndSaysWhichFilesItCannotCheck() throws Exception {
+        group.start();
+        submit(400, 20);
+        group.digestsAt(400);
+        stopAll();
+        Path data = directory.resolve("n1");
+        LocalSnapshotStore store = new LocalSnapshotStore(
+                RaftDirectory.of(data, "test"), SnapshotFile.Identity.of(DataIdentity.read(data)));
+        LocalSnapshotDirectory local = store.create(new EntryId(1, 1), new WriteControl(false), false);
+        local.write(Versions.ANY, out -> out.write(new byte[1_000]));
+        store.tryPublish(local, () -> {});
+        Findings before = DirectoryCheck.of(data);
+
+        flip(local.path().resolve("state"));
+
+        assertThat(damage("n1")).singleElement().satisfies(finding -> {
+            assertThat(finding.what()).contains(local.path().resolve("state").toString());
+            assertThat(finding.remedy()).contains("portable snapshot");
+        });
+        assertThat(before.damage()).isEmpty();
+        assertThat(before.parts())
+                .anyMatch(part -> part.startsWith("local snapshot: ") && part.contains("not checked"));
     }
 
     @Test

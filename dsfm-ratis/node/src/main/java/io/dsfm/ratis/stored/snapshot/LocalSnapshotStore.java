@@ -49,15 +49,28 @@ public final class LocalSnapshotStore {
         if (!Files.isDirectory(directory)) {
             return;
         }
-        List<LocalSnapshotDirectory> all = FileTree.list(directory, "*").stream()
+        List<LocalSnapshotDirectory> all = list();
+        current = newestOf(all);
+        all.stream().filter(each -> each != current).forEach(LocalSnapshotStore::delete);
+    }
+
+    /** Returns the snapshot that {@link #open} would find, without changing any file. */
+    public @Nullable LocalSnapshotDirectory peek() throws IOException {
+        return Files.isDirectory(directory) ? newestOf(list()) : null;
+    }
+
+    private List<LocalSnapshotDirectory> list() throws IOException {
+        return FileTree.list(directory, "*").stream()
                 .map(path -> LocalSnapshotDirectory.existing(path, identity))
                 .filter(Objects::nonNull)
                 .toList();
-        current = all.stream()
+    }
+
+    private static @Nullable LocalSnapshotDirectory newestOf(List<LocalSnapshotDirectory> all) {
+        return all.stream()
                 .filter(LocalSnapshotDirectory::isPublished)
                 .max(Comparator.comparingLong(each -> each.entry().index()))
                 .orElse(null);
-        all.stream().filter(each -> each != current).forEach(LocalSnapshotStore::delete);
     }
 
     public @Nullable LocalSnapshotDirectory current() {

@@ -18,6 +18,9 @@ import io.dsfm.ratis.stored.directory.RestoredDirectory;
 import io.dsfm.ratis.stored.directory.SkipFile;
 import io.dsfm.ratis.stored.results.NewestResult;
 import io.dsfm.ratis.stored.results.StoredResults;
+import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
+import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -147,6 +150,7 @@ public final class DirectoryCheck {
         }
         SnapshotsCheck snapshots = SnapshotsCheck.of(identity, group.snapshotDirectories());
         checkLog(group.segments(), snapshots);
+        checkLocalSnapshot();
         checkResults();
         try {
             SkipFile.read(group.path());
@@ -222,6 +226,23 @@ public final class DirectoryCheck {
     private static String snapshotRemedy(SnapshotsCheck snapshots) {
         return "no action needed: the node starts from "
                 + (snapshots.newestIndex() < 0 ? "its log alone" : "another snapshot") + " and takes new snapshots";
+    }
+
+    /** The other files of a local snapshot have formats that only a node, or the application's store, can read. */
+    private void checkLocalSnapshot() throws IOException {
+        LocalSnapshotDirectory local = new LocalSnapshotStore(group, SnapshotFile.Identity.of(identity)).peek();
+        if (local == null) {
+            return;
+        }
+        parts.add(
+                "local snapshot: through entry " + local.entry().index()
+                        + "; its idempotency keys, and any files of the disk engine or an on-disk state machine, are not checked");
+        Path damaged = local.findDamaged(readBytes -> {});
+        if (damaged != null) {
+            damage.add(new Finding(
+                    damaged + " (checksum mismatch)",
+                    "no action needed: the node starts from a portable snapshot and its log instead"));
+        }
     }
 
     private void checkResults() throws IOException {
