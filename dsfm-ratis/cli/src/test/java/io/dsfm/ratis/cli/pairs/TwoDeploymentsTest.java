@@ -2,6 +2,9 @@ package io.dsfm.ratis.cli.pairs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.dsfm.ratis.LoggedLines;
+import io.dsfm.ratis.node.calls.Introductions;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -72,6 +75,22 @@ final class TwoDeploymentsTest {
         live.pay("a", "b", 3);
         live.awaitJournal("b", "credited2 credited3");
         assertThat(test.pairs("a").getPairs(0).getStopped()).isEmpty();
+    }
+
+    @Test
+    void aReceiverWarnsOfAFirstCallWhoseSenderItCannotIdentify() throws Exception {
+        create(false);
+        live.listed.put("a", List.of());
+        live.start("a", "b");
+        try (LoggedLines warnings = new LoggedLines(Introductions.class, Level.WARN)) {
+            live.pay("a", "b", 1);
+            live.awaitJournal("b", "credited1");
+
+            assertThat(warnings.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("name=a, groupId=", "list the sender's addresses");
+        }
     }
 
     private void create(boolean areShards) {

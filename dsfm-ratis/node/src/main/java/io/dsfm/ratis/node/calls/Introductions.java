@@ -169,9 +169,24 @@ public final class Introductions {
             return "the receiver has calls with another group named " + sender.getFrom() + remedy;
         }
         boolean expectsOther = sender.getReceiverHistory() != 0 && sender.getReceiverHistory() != own.getHistory();
-        return expectsOther && !hasLostHistory(own)
-                ? "the sender has calls with another group named " + config.group() + remedy
-                : NO_OBJECTION;
+        if (expectsOther && !hasLostHistory(own)) {
+            return "the sender has calls with another group named " + config.group() + remedy;
+        }
+        if (accepted == 0) {
+            warnOfUnidentified(sender);
+        }
+        return NO_OBJECTION;
+    }
+
+    /** A refusal would stop every new pair whose receiver does not list its sender, which is a valid configuration. */
+    private void warnOfUnidentified(Calls.Introduction sender) {
+        warning.log(
+                LOG,
+                Level.WARN,
+                "unidentified " + sender.getFrom(),
+                "accepting the first calls of a group that may belong to another deployment: name=" + sender.getFrom()
+                        + ", groupId=" + sender.getGroupId() + "; compare the id with the sender's 'dsfm status', and"
+                        + " list the sender's addresses under 'calls' in this group's files");
     }
 
     private CompletableFuture<String> search(NamedGroup listed, String groupId) {
