@@ -3,6 +3,7 @@ package io.dsfm.ratis.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.util.JsonFormat;
@@ -10,6 +11,7 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.api.v1.Event;
 import io.dsfm.ratis.api.v1.Result;
 import io.dsfm.ratis.api.v1.SubmitRequest;
@@ -23,6 +25,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.StateMachineCatalog;
+import io.dsfm.ratis.node.monitoring.SharedEventsWatch;
 import io.dsfm.service.Services;
 import io.dsfm.service.testkit.ServiceTestKit;
 import io.dsfm.service.testkit.ServiceTester;
@@ -171,6 +174,21 @@ final class ServiceAudienceTest {
     }
 
     @Test
+    void aNodeWarnsThatTheAnonymousCallersOfItsPortShareTheirEvents() throws Exception {
+        List<Integer> ports = FreePorts.find(3);
+        try (LoggedLines warnings = new LoggedLines(SharedEventsWatch.class, Level.WARN)) {
+            start(0, ports, "application: mailer\nvariants: [heap]\n", "group: test\nmembers:\n" + member(0, ports));
+            Stub.eventually("the node is ready", nodes.get(0)::isReady);
+            assertThat(warnings.lines()).isEmpty();
+
+            stubs.get(0).call("dsfm.v1.Group/Submit", MAIL).next(SubmitResponse.parser());
+
+            Stub.eventually("the node has warned", () -> !warnings.lines().isEmpty());
+            assertThat(warnings.lines()).singleElement().asString().contains("api=" + apis.get(0), "tokens");
+        }
+    }
+
+    @Test
     void theTesterShowsWhatEachRecipientGets() {
         try (ServiceTester mailer = ServiceTester.of(Mailer.class).caller("ann")) {
             for (String method : List.of("Store", "Wipe")) {
@@ -215,9 +233,13 @@ final class ServiceAudienceTest {
     }
 
     private void start(int node, List<Integer> ports, String group) throws Exception {
+        start(node, ports, SETTINGS, group);
+    }
+
+    private void start(int node, List<Integer> ports, String settings, String group) throws Exception {
         HostPort api = new HostPort("127.0.0.1", ports.get(3 * node + 2));
         String own = "node: n%d\ndata-directory: data%d\napi: %s\n".formatted(node, node, api);
-        NodeConfig config = NodeConfigReader.parse(SETTINGS + group + own, directory.resolve("node.yaml"));
+        NodeConfig config = NodeConfigReader.parse(settings + group + own, directory.resolve("node.yaml"));
         nodes.add(DsfmNode.start(config, new StateMachineCatalog(List.of(Services.variant(Mailer.class, "heap")))));
         apis.add(api);
         stubs.add(new Stub(api));

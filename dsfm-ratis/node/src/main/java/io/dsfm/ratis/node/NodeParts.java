@@ -19,6 +19,7 @@ import io.dsfm.ratis.node.monitoring.LocalHealth;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.monitoring.NodePages;
 import io.dsfm.ratis.node.monitoring.Readiness;
+import io.dsfm.ratis.node.monitoring.SharedEventsWatch;
 import io.dsfm.ratis.node.monitoring.StatusReader;
 import io.dsfm.ratis.node.monitoring.StopNotices;
 import io.dsfm.ratis.node.release.Execution;
@@ -98,6 +99,7 @@ final class NodeParts {
     private final UpgradeParts upgrade;
     private final ScrubParts scrub;
     private final StreamWatch streamWatch;
+    private final SharedEventsWatch sharedEvents;
 
     /** Whether shutdown should flush the log: Ratis has started, and the node has not failed. */
     private volatile boolean shouldFlush;
@@ -154,6 +156,7 @@ final class NodeParts {
 
         MethodWatch methods = new MethodWatch(config, callers, versions, execution, group, fatal);
         access = new AccessParts(callers, new NodeTokens(), methods, shard);
+        sharedEvents = new SharedEventsWatch(config, callers, execution);
         LocalHealth health = new LocalHealth(
                 execution,
                 stored.directory().toFile(),
@@ -288,6 +291,7 @@ final class NodeParts {
             }
         }
         access.methods().run();
+        sharedEvents.run();
         monitoring.calls().log();
         group.leaderReturn()
                 .tick(
