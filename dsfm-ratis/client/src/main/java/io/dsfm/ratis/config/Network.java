@@ -112,7 +112,10 @@ public record Network(
         return CALLERS_OFF.equals(tokens);
     }
 
-    /** Returns a copy without tokens whose {@linkplain #areCallersOff callers are off}, unless a permission needs them. */
+    /**
+     * Returns a copy without tokens whose {@linkplain #areCallersOff callers are off}, unless a permission needs them. No
+     * constructor takes this setting, so call this again on settings that you have built from another's accessors.
+     */
     public Network withCallersOff() {
         return withCallers(false, CALLERS_OFF);
     }

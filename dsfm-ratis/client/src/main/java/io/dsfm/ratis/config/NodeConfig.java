@@ -549,7 +549,10 @@ public record NodeConfig(
             return timeout.compareTo(FORGETTING) > 0;
         }
 
-        /** Returns a copy that {@linkplain #forgetsExpiredIds forgets expired client ids}. */
+        /**
+         * Returns a copy that {@linkplain #forgetsExpiredIds forgets expired client ids}. No constructor takes this setting,
+         * so call this again on limits that you have built from another's accessors.
+         */
         public SessionLimits forgettingExpiredIds() {
             return new SessionLimits(timeout().plus(FORGETTING), sessions, answersKept, answerBytesKept, idempotency);
         }
