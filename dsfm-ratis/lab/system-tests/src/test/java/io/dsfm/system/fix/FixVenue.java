@@ -113,8 +113,8 @@ final class FixVenue implements AutoCloseable {
 
     private final Path directory;
     private final ClientTls operatorTls;
-    private final GroupClient operator;
     private final List<Gateway> started = new ArrayList<>();
+    private GroupClient operator;
     private Gateway gateway;
 
     /** The symbols are S1, S2 and so on. A trader has cancel-on-disconnect if its name starts with "cod". It has no permission if it starts with "barred". */
@@ -137,10 +137,7 @@ final class FixVenue implements AutoCloseable {
                 .withConfiguration(config -> config.with(tls.get(config.node()))));
         cluster.awaitReady(TIMEOUT);
         operatorTls = ClientTls.of(cluster.node("n1").config(), "n1");
-        operator = GroupClient.connect(ClientOptions.builder(cluster.clientAddresses())
-                .deadline(TIMEOUT)
-                .tls(operatorTls)
-                .build());
+        operator = connectOperator();
         List<String> instruments = new ArrayList<>();
         for (int id = 1; id <= symbols; id++) {
             operate(new AddSymbol(id, "S" + id));
@@ -151,6 +148,19 @@ final class FixVenue implements AutoCloseable {
             text.append(session(trader));
         }
         settings = Files.writeString(directory.resolve("gateway.cfg"), text);
+    }
+
+    private GroupClient connectOperator() {
+        return GroupClient.connect(ClientOptions.builder(cluster.clientAddresses())
+                .deadline(TIMEOUT)
+                .tls(operatorTls)
+                .build());
+    }
+
+    /** The operator's session ends if the group loses its results. */
+    void reconnectOperator() {
+        operator.close();
+        operator = connectOperator();
     }
 
     private String defaults(Certificates certificates, List<String> instruments) {

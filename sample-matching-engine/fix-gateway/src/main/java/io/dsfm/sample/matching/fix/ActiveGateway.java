@@ -76,7 +76,9 @@ final class ActiveGateway implements AutoCloseable {
         attachAll(traders);
         disconnectOthers(traders, grant);
         journal.finish(traders);
-        reader = new ResultReader(link, traders, loop);
+        reader = new ResultReader(link, traders, loop, directory.position);
+        reader.checkHistoryAtStart();
+        link.pause(Duration.ZERO); // throws if that has ended the turn
         FixGateway.startThread("results", reader::run);
         FixPort opened = new FixPort(file.latest(), traders, dictionary);
         port = opened;
@@ -257,8 +259,12 @@ final class ActiveGateway implements AutoCloseable {
         }
         FixGateway.runOrHalt(loop::close);
         Sessions traders = sessions;
+        boolean isContradicted = reader != null && reader.isContradicted();
         if (traders != null) {
-            traders.close(reader == null || !reader.isContradicted());
+            traders.close(!isContradicted);
+        }
+        if (isContradicted) {
+            directory.position.clear(); // last, so that a crash before the sessions are invalid repeats the finding
         }
     }
 }

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 
-/** The gateway's directory: a lock, a name, and a cache for each FIX session. Deleting it loses no order or report. */
+/** The gateway's directory: a lock, a name, a stream position, and a cache for each FIX session. Deleting it loses no order or report. */
 final class GatewayDirectory {
 
     /** Tells the group that a restarted process has the files of the previous one. A copy has another name. */
     final String holder;
+
+    final PositionFile position;
 
     private final Path path;
     /** Locked for as long as the process lives. */
@@ -31,6 +33,7 @@ final class GatewayDirectory {
             Files.writeString(id, UUID.randomUUID().toString());
         }
         holder = nameOf(Files.readString(id, ISO_8859_1) + " " + placeOf(id));
+        position = new PositionFile(path.resolve("position"));
     }
 
     Path sessionOf(String caller) {

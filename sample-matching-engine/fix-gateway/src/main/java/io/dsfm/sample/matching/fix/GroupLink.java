@@ -10,6 +10,7 @@ import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.sample.matching.domain.EventType;
 import io.dsfm.sample.matching.orderentry.AccountView;
 import io.dsfm.sample.matching.orderentry.EntryInput;
@@ -140,13 +141,23 @@ final class GroupLink {
 
     /** Opens the stream of these events for all traders that the gateway may act for. */
     ResultStream openStream(long firstSequence, EventType... types) {
+        return ResultStream.open(streamOptions(firstSequence, types));
+    }
+
+    /** Like {@link #openStream}, but the stream ends as contradicted unless the group has the history up to that position. */
+    ResultStream resumeStream(PositionFile.Position position, EventType... types) {
+        StreamOptions options = streamOptions(position.nextSequence(), types);
+        return ResultStream.open(options, SocketTransport.INSTANCE, position.chainDigest(), () -> {});
+    }
+
+    private StreamOptions streamOptions(long firstSequence, EventType... types) {
         Set<Integer> codes = Stream.of(types).map(EventType::code).collect(Collectors.toSet());
-        return ResultStream.open(StreamOptions.builder(settings.nodes)
+        return StreamOptions.builder(settings.nodes)
                 .from(firstSequence)
                 .filter(ResultFilter.DELEGATED.withEventTypes(codes))
                 .source(StreamOptions.Source.LEADER)
                 .tls(settings.tls)
-                .build());
+                .build();
     }
 
     /** Returns the caller that an event about an order is for, or an empty string. */

@@ -5,6 +5,7 @@ import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.sample.matching.domain.Event;
 import io.dsfm.sample.matching.domain.EventType;
+import io.dsfm.sample.matching.fix.PositionFile.Position;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -18,22 +19,61 @@ final class ResultReader {
     private static final Logger LOG = LoggerFactory.getLogger(ResultReader.class);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
 
     private final GroupLink link;
     private final Sessions sessions;
     private final Loop loop;
+    private final PositionFile position;
 
     private volatile boolean isContradicted;
 
-    ResultReader(GroupLink link, Sessions sessions, Loop loop) {
+    ResultReader(GroupLink link, Sessions sessions, Loop loop, PositionFile position) {
         this.link = link;
         this.sessions = sessions;
         this.loop = loop;
+        this.position = position;
     }
 
     /** Whether the group has replaced results that were already delivered, so that report numbers mean something else. */
     boolean isContradicted() {
         return isContradicted;
+    }
+
+    /** Ends the turn if results that the gateway has read were replaced while it had no stream. */
+    private void checkHistory() throws InterruptedException {
+        Position last = position.read();
+        if (last == null || link.isLost()) {
+            return;
+        }
+        try (ResultStream stream = link.resumeStream(last, EventType.FIX_REPORT)) {
+            // A node compares the digest before it moves the stream. The renewals of the lease give it results to move
+            // over.
+            while (stream.nextSequence() == last.nextSequence() && !link.isLost()) {
+                stream.take(CHECK_INTERVAL);
+            }
+        } catch (StreamEndedException e) {
+            if (e.reason() == StreamEndedException.Reason.TOO_OLD) {
+                LOG.warn(
+                        "cannot check whether results were revoked since the gateway read them; if any were, reconcile the"
+                                + " traders' fills: sequence={}, cause={}",
+                        last.nextSequence() - 1,
+                        e.getMessage());
+            } else {
+                onEnded(e);
+            }
+        }
+    }
+
+    /** Like {@link #checkHistory}, right after the lease was claimed. No earlier result can then follow the claim's. */
+    void checkHistoryAtStart() throws InterruptedException {
+        Position last = position.read();
+        if (last != null && last.nextSequence() > link.lastSequence()) {
+            onContradicted("the group has fewer results than the gateway has read: sequence=" + link.lastSequence()
+                    + ", readSequence=" + (last.nextSequence() - 1));
+        } else {
+            checkHistory();
+        }
     }
 
     /** Returns when the lease is lost. A gap in the stream only costs a query for each trader. */
@@ -51,6 +91,7 @@ final class ResultReader {
                 read(stream);
             } catch (StreamEndedException e) {
                 onEnded(e);
+                checkHistory();
             }
         }
     }
@@ -58,6 +99,10 @@ final class ResultReader {
     private void read(ResultStream stream) throws InterruptedException {
         while (!link.isLost()) {
             StreamResult result = stream.take(POLL_INTERVAL);
+            Long chainDigest = stream.chainDigest();
+            if (chainDigest != null && !link.isLost()) {
+                position.write(new Position(stream.nextSequence(), chainDigest)); // before a trader can get a report
+            }
             if (result != null && !result.events().isEmpty()) {
                 loop.execute(() -> deliver(result));
             }
@@ -69,12 +114,16 @@ final class ResultReader {
             throw Exit.MISCONFIGURED.halt("cannot report fills: " + end.getMessage());
         }
         if (end.reason() == StreamEndedException.Reason.CONTRADICTED) {
-            isContradicted = true;
-            link.lose("traders may have got wrong reports, so reconcile their fills: " + end.getMessage());
+            onContradicted(String.valueOf(end.getMessage()));
             return;
         }
         LOG.warn("reopens the result stream: {}", end.getMessage());
         Thread.sleep(POLL_INTERVAL.toMillis());
+    }
+
+    private void onContradicted(String cause) {
+        isContradicted = true;
+        link.lose("traders may have got wrong reports, so reconcile their fills: " + cause);
     }
 
     /** Each event about an order leads to a report. If a trader has fewer reports than that, the rest did not fit. */
