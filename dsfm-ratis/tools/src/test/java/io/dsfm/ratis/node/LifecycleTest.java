@@ -1,13 +1,11 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.application.jar.MachineSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import io.dsfm.ratis.LoggedLines;
+import io.dsfm.ratis.application.jar.MachineSource;
 import io.dsfm.ratis.application.jar.Releases;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Freezes the lifecycle table in {@code docs/concepts/state-machine.md}. Programs rely on these calls, so a change to an expected list

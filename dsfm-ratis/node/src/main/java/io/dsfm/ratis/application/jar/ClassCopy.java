@@ -1,6 +1,5 @@
 package io.dsfm.ratis.application.jar;
 
-import java.util.Arrays;
 import io.dsfm.ratis.application.jar.jvm.IsolationError;
 import io.dsfm.ratis.application.jar.jvm.Registries;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -8,6 +7,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.ServiceLoader;

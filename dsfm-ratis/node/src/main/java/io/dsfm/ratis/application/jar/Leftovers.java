@@ -90,7 +90,8 @@ final class Leftovers {
         }
 
         LeftoverProbe used = probe(held, factory);
-        // A digest that the snapshot stores hides any rows, and an in-memory database keeps them without a static field of the application.
+        // A digest that the snapshot stores hides any rows, and an in-memory database keeps them without a static field
+        // of the application.
         boolean mayHaveRows = held.usesJdbc() && used.bytes > EMPTY_BYTES_MAX;
         if (used.finding != Finding.NONE || mayHaveRows) {
             return tryNewClasses(held, factory, used, warn);
@@ -114,9 +115,12 @@ final class Leftovers {
         if (hasLessData(again, used)) {
             initial = again;
             place = tryReset(held, factory) ? Place.REPLACEABLE : Place.CLASSES;
-            warn.accept("a new state machine still sees the data of the last one, through a static field or an in-memory database,"
-                    + (place == Place.CLASSES ? " so each gets new classes" : " so each restores the initial state")
-                    + " from now on; drop that data in close(): variant=" + variant);
+            warn.accept(
+                    "a new state machine still sees the data of the last one, through a static field or an in-memory database,"
+                            + (place == Place.CLASSES
+                                    ? " so each gets new classes"
+                                    : " so each restores the initial state")
+                            + " from now on; drop that data in close(): variant=" + variant);
         } else if (isOutside(used, held)) {
             place = Place.OUTSIDE;
         } else if (copies.hasExecuted()) {
