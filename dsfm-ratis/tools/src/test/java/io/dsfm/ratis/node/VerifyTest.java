@@ -79,7 +79,7 @@ final class VerifyTest extends ReplayedGroup {
     }
 
     @Test
-    void findsDamageInALocalSnapshotAndSaysWhichFilesItCannotCheck() throws Exception {
+    void saysThatItDoesNotCheckALocalSnapshot() throws Exception {
         group.start();
         submit(400, 20);
         group.digestsAt(400);
@@ -90,17 +90,11 @@ final class VerifyTest extends ReplayedGroup {
         LocalSnapshotDirectory local = store.create(new EntryId(1, 1), new WriteControl(false), false);
         local.write(Versions.ANY, out -> out.write(new byte[1_000]));
         store.tryPublish(local, () -> {});
-        Findings before = DirectoryCheck.of(data);
 
-        flip(local.path().resolve("state"));
+        Findings found = DirectoryCheck.of(data);
 
-        assertThat(damage("n1")).singleElement().satisfies(finding -> {
-            assertThat(finding.what()).contains(local.path().resolve("state").toString());
-            assertThat(finding.remedy()).contains("portable snapshot");
-        });
-        assertThat(before.damage()).isEmpty();
-        assertThat(before.parts())
-                .anyMatch(part -> part.startsWith("local snapshot: ") && part.contains("not checked"));
+        assertThat(found.damage()).isEmpty();
+        assertThat(found.parts()).anyMatch(part -> part.startsWith("local snapshot: ") && part.contains("not checked"));
     }
 
     @Test

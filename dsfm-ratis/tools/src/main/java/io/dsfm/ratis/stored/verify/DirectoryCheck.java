@@ -228,20 +228,12 @@ public final class DirectoryCheck {
                 + (snapshots.newestIndex() < 0 ? "its log alone" : "another snapshot") + " and takes new snapshots";
     }
 
-    /** The other files of a local snapshot have formats that only a node, or the application's store, can read. */
+    /** A local snapshot is only a cache, which a power failure may tear on a healthy node, so it is not checked. */
     private void checkLocalSnapshot() throws IOException {
         LocalSnapshotDirectory local = new LocalSnapshotStore(group, SnapshotFile.Identity.of(identity)).peek();
-        if (local == null) {
-            return;
-        }
-        parts.add(
-                "local snapshot: through entry " + local.entry().index()
-                        + "; its idempotency keys, and any files of the disk engine or an on-disk state machine, are not checked");
-        Path damaged = local.findDamaged(readBytes -> {});
-        if (damaged != null) {
-            damage.add(new Finding(
-                    damaged + " (checksum mismatch)",
-                    "no action needed: the node starts from a portable snapshot and its log instead"));
+        if (local != null) {
+            parts.add("local snapshot: through entry " + local.entry().index()
+                    + ", not checked; a node that cannot restore it uses a portable snapshot and its log");
         }
     }
 
