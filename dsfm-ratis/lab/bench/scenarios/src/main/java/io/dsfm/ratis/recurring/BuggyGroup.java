@@ -8,7 +8,10 @@ import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.cluster.WarmUpMode;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Arbitration;
+import io.dsfm.ratis.config.NodeConfig.SessionLimits;
+import io.dsfm.ratis.harness.load.Measurement;
 import io.dsfm.ratis.harness.load.Sender;
 import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.proto.InstanceStatus;
@@ -23,10 +26,11 @@ import java.util.concurrent.CompletableFuture;
 /** Three node processes in a layout that survives one faulty variant, and a client that checks each result. */
 final class BuggyGroup implements AutoCloseable {
 
-    static final String QUARANTINES = "quarantines";
-
     private static final int INPUTS_PER_BUG = 1_000;
-    private static final int WINDOW = 1_024;
+
+    /** The largest window. A smaller one would fill during a pause, which ends the open loop. */
+    private static final int WINDOW = 65_536;
+
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 100;
 
@@ -58,7 +62,7 @@ final class BuggyGroup implements AutoCloseable {
         Arbitration arbiter = new Arbitration(policy.text, Arbitration.DEFAULT.dispute(), Arbitration.DEFAULT.stall());
         ClusterOptions options = ClusterOptions.of(BuggyCounters.APPLICATION, directory, policy.layout)
                 .withHeapMegabytes(512 + 3 * instancesPerNode * megabytes)
-                .withConfiguration(config -> config.with(arbiter));
+                .withConfiguration(config -> withLargestWindow(config.with(arbiter)));
         cluster = LocalCluster.start(options, WarmUpMode.NEVER);
         client = GroupClient.connect(new ClientOptions(cluster.clientAddresses(), options.group(), 1, WINDOW, TIMEOUT));
     }
@@ -81,9 +85,28 @@ final class BuggyGroup implements AutoCloseable {
             cluster.lead(first.id());
         }
 
-        long before = quarantines();
-        Figures figures = Figures.of(StrictLoad.open(perSecond, WINDOW).apply(sender(bug), time));
-        return figures.add(QUARANTINES, quarantines() - before);
+        Measurement measured = StrictLoad.open(perSecond, WINDOW).apply(sender(bug), time);
+        if (measured.latencies().getTotalCount() != measured.due()) {
+            throw new IllegalStateException("the client has not sent every input: due=" + measured.due());
+        }
+        return Figures.of(measured);
+    }
+
+    private static NodeConfig withLargestWindow(NodeConfig config) {
+        SessionLimits sessions = config.sessions();
+        return new NodeConfig(
+                config.group(),
+                config.node(),
+                config.dataDirectory(),
+                config.members(),
+                config.application(),
+                config.variants(),
+                config.release(),
+                config.arbiter(),
+                config.timeouts(),
+                config.limits(),
+                config.snapshots(),
+                new SessionLimits(sessions.timeout(), sessions.sessions(), WINDOW, sessions.answerBytesKept()));
     }
 
     private Sender sender(Bug bug) {
@@ -105,10 +128,6 @@ final class BuggyGroup implements AutoCloseable {
                         .filter(each -> each.getState().equals("trusted") && each.getSequence() >= submitted)
                         .count()
                 == instances;
-    }
-
-    private long quarantines() {
-        return instances().stream().mapToLong(InstanceStatus::getQuarantines).sum();
     }
 
     private List<InstanceStatus> instances() {

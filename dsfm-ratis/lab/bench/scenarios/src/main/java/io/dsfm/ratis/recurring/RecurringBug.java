@@ -66,10 +66,8 @@ public final class RecurringBug extends ScenarioCommand {
                         .add("policy", Results::setup)
                         .add("bug", Results::measurement)
                         .add(">p50", turns -> turns.millis(Figures.P50).text())
+                        .add(">p99", turns -> turns.millis(Figures.P99).text())
                         .add(">longest", turns -> turns.millis(Figures.MAX).text())
-                        .add(
-                                ">quarantines",
-                                turns -> turns.spread(BuggyGroup.QUARANTINES).text())
                         .table(recorder.results().groupBy(Results.SETUP, Results.MEASUREMENT)));
     }
 
