@@ -81,7 +81,7 @@ public final class StateRecheck {
             unchecked.clear(); // an operator may have chosen that state since
         }
 
-        for (Instance instance : unchecked) {
+        for (Instance instance : List.copyOf(unchecked)) {
             StateVote vote = instance.samples.vote(stored.point());
             if (vote.equals(StateVote.PENDING) || !instance.isTrusted()) {
                 continue;
