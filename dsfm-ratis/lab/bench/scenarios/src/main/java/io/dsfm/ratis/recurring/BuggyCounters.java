@@ -118,7 +118,7 @@ public final class BuggyCounters implements StateMachine {
         return valuesDigest + Digest64.mix(count);
     }
 
-    private abstract static class Provider implements StateMachineProvider {
+    public abstract static class Provider implements StateMachineProvider {
 
         @Override
         public String application() {
