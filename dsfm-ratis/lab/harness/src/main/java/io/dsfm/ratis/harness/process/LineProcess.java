@@ -6,14 +6,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dsfm.ratis.support.process.SupervisedProcess;
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +30,14 @@ public final class LineProcess {
     public static final int MAX_LINE_BYTES = 64 << 20;
 
     private static final int MAX_QUEUED_LINES = 50_000;
+    private static final int MAX_ERRORS = 3;
     private static final long POLL_MILLIS = 100;
 
     private final String name;
+    private final Path log;
+    /** Earlier processes have written the log up to here. */
+    private final long logStartBytes;
+
     private final SupervisedProcess process;
     private final Consumer<String> onFailure;
     private final BlockingQueue<String> input = new ArrayBlockingQueue<>(MAX_QUEUED_LINES);
@@ -44,6 +53,8 @@ public final class LineProcess {
             Consumer<String> onFailure)
             throws IOException {
         this.name = name;
+        this.log = log;
+        this.logStartBytes = log.toFile().length();
         this.process = SupervisedProcess.startPiped(builder, log);
         this.onFailure = onFailure;
         this.writer = new Thread(this::write, name + "-writer");
@@ -167,12 +178,29 @@ public final class LineProcess {
     private String unexpectedExit() {
         try {
             if (process.awaitExit(SIGNAL_TIMEOUT)) {
-                return name + ": exited unexpectedly: exit status " + process.exitStatus();
+                return name + ": exited unexpectedly: exit status " + process.exitStatus() + lastErrors();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return name + ": closed its standard output unexpectedly";
+    }
+
+    /** The log may be gone when the failure is read, as it is after a CI run. */
+    private String lastErrors() {
+        try (InputStream in = Files.newInputStream(log)) {
+            in.skipNBytes(logStartBytes);
+            List<String> errors = new String(in.readAllBytes(), UTF_8)
+                    .lines()
+                    .filter(line -> line.contains(" ERROR "))
+                    .toList();
+            return errors.stream()
+                    .skip(Math.max(0, errors.size() - MAX_ERRORS))
+                    .map(line -> "; " + line)
+                    .collect(Collectors.joining());
+        } catch (IOException e) {
+            return "; cannot read its log: " + e;
+        }
     }
 
     private void write() {

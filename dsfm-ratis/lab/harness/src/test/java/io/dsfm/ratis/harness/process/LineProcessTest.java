@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,15 @@ final class LineProcessTest {
 
         assertThat(process.awaitLine("ready", TIMEOUT)).isEmpty();
         assertThatThrownBy(() -> process.awaitLine("ready", TIMEOUT)).hasMessageContaining("exit status 3");
+    }
+
+    @Test
+    void reportsTheErrorsOfTheProcessThatExited() throws Exception {
+        Files.writeString(directory.resolve("log"), "1 ERROR of an earlier process\n");
+        LineProcess process = start("echo '2 INFO started' >&2; echo '3 ERROR the reason' >&2; exit 1");
+
+        assertThatThrownBy(() -> process.awaitLine("ready", TIMEOUT))
+                .hasMessageEndingWith("exit status 1; 3 ERROR the reason");
     }
 
     @Test
