@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.node.RacingGroup.Input;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -150,6 +151,30 @@ enum Races {
                 group.compact(leader, padding);
                 rejoin(group, node, leader);
             });
+        }
+    },
+
+    /** The deposed leader's uncommitted entries extend past the snapshot that it receives. */
+    INSTALLATION_AGAINST_A_LONGER_LOG(3, Release.COMMITTED, 4) {
+        @Override
+        Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
+            Input padding = group.input();
+            List<Input> lost = new ArrayList<>();
+            for (int i = 0; i < RacingGroup.ENTRIES_IN_FLIGHT; i++) {
+                lost.add(group.input());
+            }
+            group.isolate(leader);
+            for (Input input : lost) {
+                input.submitUnanswered(leader, leader);
+            }
+            group.campaign(node);
+            padding.submit(node);
+            group.snapshot(node); // purges the previous term's segment
+            return new Race(
+                    leader,
+                    "RequestAdapter\\.install|StateMachineUpdater\\.reload",
+                    () -> rejoin(group, leader, node),
+                    () -> padding.submit(node));
         }
     },
 

@@ -55,9 +55,12 @@ final class RacingGroup implements AutoCloseable {
             .withElection(Duration.ofSeconds(10), Duration.ofSeconds(60))
             .withShutdown(Duration.ofMillis(100));
 
+    static final int ENTRIES_IN_FLIGHT = 4;
+
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int PADDING_BYTES = 24 << 10;
-    private static final Limits LIMITS = new Limits(26 << 10, 64 << 10, 28 << 10, 256, 4, 1_024, 1_024, 100, 1 << 20);
+    private static final Limits LIMITS =
+            new Limits(26 << 10, 64 << 10, 28 << 10, 256, ENTRIES_IN_FLIGHT, 1_024, 1_024, 100, 1 << 20);
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     final ThreadedLinks links = new ThreadedLinks();

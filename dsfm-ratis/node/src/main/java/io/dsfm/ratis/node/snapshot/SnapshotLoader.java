@@ -389,8 +389,8 @@ public final class SnapshotLoader {
     }
 
     /**
-     * Stops the node if its log conflicts with the installed snapshot. Ratis keeps a log that extends past the snapshot
-     * even if it holds a deposed leader's uncommitted entries. A restart discards that log.
+     * Stops the node if its log conflicts with the installed snapshot. Uncommitted entries are truncated before the
+     * installation, so this happens only if other nodes have lost committed ones. A restart discards the log.
      */
     private void requireSameLog(SnapshotName installed) throws IOException {
         long own = execution.feed().termAt(installed.index());

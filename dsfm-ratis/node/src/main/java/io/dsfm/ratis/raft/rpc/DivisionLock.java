@@ -13,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
@@ -69,18 +70,34 @@ final class DivisionLock {
             RaftServer server,
             RaftServer.Division division,
             InstallSnapshotRequestProto chunk,
+            TruncationGuard guard,
             SnapshotListener listener)
             throws IOException {
         stepDownFor(server, division, chunk.getServerRequest(), chunk.getLeaderTerm());
         synchronized (division) {
             requireNoRoleChange(division, chunk.getLeaderTerm());
             requireNoReload(division, chunk.getSnapshotChunk().getTermIndex().getIndex());
+            TermIndexProto last = chunk.getSnapshotChunk().getTermIndex();
+            boolean isLast = chunk.getSnapshotChunk().getDone();
+            if (isLast && chunk.getLeaderTerm() >= division.getInfo().getCurrentTerm()) {
+                truncateConflict(division.getRaftLog(), last, guard);
+            }
             InstallSnapshotReplyProto reply = server.installSnapshot(SnapshotMembers.screen(chunk, division));
-            if (chunk.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
-                TermIndexProto last = chunk.getSnapshotChunk().getTermIndex();
+            if (isLast && reply.getResult() == InstallSnapshotResult.SUCCESS) {
                 listener.onLogReplaced(last.getTerm(), last.getIndex());
             }
             return reply;
+        }
+    }
+
+    /**
+     * Truncates a deposed leader's entries that reach the end of the snapshot, because Ratis would keep those after it.
+     * They conflict with a committed entry, so this is safe even if the installation then fails.
+     */
+    private static void truncateConflict(RaftLog log, TermIndexProto snapshot, TruncationGuard guard) {
+        TermIndex own = log.getTermIndex(snapshot.getIndex());
+        if (own != null && own.getTerm() != snapshot.getTerm() && own.getIndex() > guard.committedIndex(log)) {
+            var unused = log.truncate(own.getIndex()); // a failure stops the node
         }
     }
 

@@ -326,7 +326,8 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private InstallSnapshotReplyProto installChunk(InstallSnapshotRequestProto chunk) throws IOException {
         logLock.lock();
         try {
-            return DivisionLock.install(server, division(chunk.getServerRequest()), chunk, wiring.snapshots());
+            return DivisionLock.install(
+                    server, division(chunk.getServerRequest()), chunk, truncationGuard, wiring.snapshots());
         } finally {
             logLock.unlock();
         }

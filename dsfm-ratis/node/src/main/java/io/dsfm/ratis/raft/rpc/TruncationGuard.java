@@ -33,6 +33,11 @@ final class TruncationGuard {
         knownIndex = index == 0 ? NOTHING_COMMITTED : index;
     }
 
+    /** The last index that this node knows to be committed. */
+    long committedIndex(RaftLog log) {
+        return Math.max(knownIndex, log.getLastCommittedIndex());
+    }
+
     /**
      * Returns the first committed entry that appending {@code entries} would truncate, or null.
      *
@@ -43,7 +48,7 @@ final class TruncationGuard {
         if (entries.isEmpty()) {
             return null;
         }
-        long committedIndex = Math.max(knownIndex, log.getLastCommittedIndex());
+        long committedIndex = committedIndex(log);
         for (LogEntryProto entry : entries) {
             if (entry.getIndex() > committedIndex) {
                 return null;
