@@ -177,6 +177,7 @@ public final class SnapshotStore {
      */
     @Nullable
     public SnapshotName findNewest() throws IOException {
+        long indexBefore = latestIndex();
         List<SnapshotName> damaged = new ArrayList<>();
         SnapshotName intact = null;
         for (SnapshotName stored : list()) {
@@ -190,7 +191,7 @@ public final class SnapshotStore {
         if (!damaged.isEmpty()
                 && SegmentName.in(directory.segments()).stream().noneMatch(each -> each.firstIndex() <= nextIndex)) {
             knownDamaged.addAll(damaged);
-            latest = SnapshotHandle.withSavedChecksum(damaged.get(0));
+            onFound(SnapshotHandle.withSavedChecksum(damaged.get(0)), indexBefore);
             DamagedSnapshotsException found = new DamagedSnapshotsException(
                     damaged.stream().map(SnapshotName::file).toList(), intact != null);
             damage = found;
@@ -201,12 +202,17 @@ public final class SnapshotStore {
             LOG.warn("a snapshot is damaged and will be ignored: file={}", each.file());
             setAside(each);
         }
-        SnapshotHandle handle = intact == null ? null : SnapshotHandle.of(intact, intact.file());
-        synchronized (this) {
-            latest = handle;
-        }
+        onFound(intact == null ? null : SnapshotHandle.of(intact, intact.file()), indexBefore);
         knownDamaged.removeIf(each -> each.index() >= latestIndex());
         return intact;
+    }
+
+    /** A search can take seconds. A newer snapshot that has {@linkplain #assumeInstalled arrived} meanwhile stays the latest. */
+    private synchronized void onFound(@Nullable SnapshotHandle found, long indexBefore) {
+        long foundIndex = found == null ? -1 : found.name().index();
+        if (latestIndex() <= Math.max(indexBefore, foundIndex)) {
+            latest = found;
+        }
     }
 
     private void setAside(SnapshotName damaged) throws IOException {
