@@ -1,6 +1,7 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
@@ -38,9 +39,13 @@ public final class InterruptedPurge {
     public static void finish(RaftDirectory group, EntryId covered) throws IOException {
         List<SegmentName> obsolete = obsolete(group.segments(), covered);
         if (obsolete.size() == SegmentName.in(group.segments()).size()) {
-            for (SegmentName segment : obsolete) {
-                LOG.warn("deleting a log segment that a snapshot supersedes: file={}", segment.path());
-                Files.delete(segment.path());
+            // Newest first: after a crash, the entries behind a conflicting one would pass for the snapshot's
+            // continuation.
+            for (int i = obsolete.size() - 1; i >= 0; i--) {
+                Path segment = obsolete.get(i).path();
+                LOG.warn("deleting a log segment that a snapshot supersedes: file={}", segment);
+                Files.delete(segment);
+                DurableFile.force(group.segments());
             }
         } else if (!obsolete.isEmpty()) {
             group.damagedFiles()

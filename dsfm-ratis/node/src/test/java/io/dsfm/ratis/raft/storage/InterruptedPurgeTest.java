@@ -1,6 +1,7 @@
 package io.dsfm.ratis.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.segment.Records;
@@ -56,6 +57,17 @@ final class InterruptedPurgeTest {
         InterruptedPurge.finish(group, new EntryId(1, 19));
 
         assertThat(files()).containsExactly("log_0-9", "log_10-19", "log_inprogress_20");
+    }
+
+    @Test
+    void aConflictingLogIsStillRecognizedIfItsDeletionIsInterrupted() throws Exception {
+        write("log_0-9", "log_10-19");
+        Files.createDirectories(directory.resolve("log_20-29").resolve("prevents the deletion"));
+        EntryId covered = new EntryId(2, 19);
+
+        assertThatThrownBy(() -> InterruptedPurge.finish(group, covered)).isInstanceOf(IOException.class);
+
+        assertThat(InterruptedPurge.deletesAll(directory, covered)).isTrue();
     }
 
     @Test
