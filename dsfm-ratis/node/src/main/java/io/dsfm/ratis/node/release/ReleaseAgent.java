@@ -393,6 +393,8 @@ public final class ReleaseAgent {
     CompletableFuture<Void> suspend() {
         return ask(() -> {
             isSuspended = true;
+            arbitration
+                    .takeTruncation(); // the feed is about to forget it, but an instance may still report its rollback
             return null;
         });
     }

@@ -264,6 +264,9 @@ public final class EntryFeed {
             return;
         }
         changes++;
+        if (tail.size() == 0 && isSuspended) {
+            return; // a suspended feed ignores appends, and the snapshot contains this entry
+        }
         if (tail.size() == 0) {
             throw new IllegalStateException(
                     "a committed entry was never appended: entry=" + id + ", newest=" + tail.newest());

@@ -44,6 +44,17 @@ final class EntryFeedTest {
     }
 
     @Test
+    void anEntryMayCommitWhileASnapshotThatContainsItIsInstalled() throws Exception {
+        feed.suspend();
+        append(1, 1);
+
+        feed.onCommitted(new EntryId(1, 1));
+        feed.restart(new EntryId(2, 5));
+
+        assertThat(feed.committed()).isEqualTo(new EntryId(2, 5));
+    }
+
+    @Test
     void whatAllHaveExecutedIsNotKeptButReadAgain() throws Exception {
         append(1, 1);
         append(1, 2);
