@@ -28,6 +28,7 @@ import io.dsfm.ratis.support.thread.Fatal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -174,7 +175,8 @@ final class GroupParts {
                 peers.appendGate,
                 storage.transfers(),
                 clock,
-                releasedIndex);
+                releasedIndex,
+                new Semaphore(1));
     }
 
     void startTicking(Runnable slowTasks) {

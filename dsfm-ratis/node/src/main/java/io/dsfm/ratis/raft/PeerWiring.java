@@ -1,6 +1,7 @@
 package io.dsfm.ratis.raft;
 
 import io.dsfm.ratis.peer.PeerNetwork;
+import java.util.concurrent.Semaphore;
 
 /**
  * The collaborators of a Ratis server's RPC layer.
@@ -14,6 +15,7 @@ import io.dsfm.ratis.peer.PeerNetwork;
  * @param snapshots receives snapshot transfer events
  * @param time the group's clock
  * @param releasedIndex the last entry whose results were released before this start, which must not be truncated; or 0
+ * @param configurationWrite the one permit to write Ratis's configuration file; take it before the division's monitor
  */
 public record PeerWiring(
         PeerNetwork network,
@@ -24,4 +26,5 @@ public record PeerWiring(
         AppendGate gate,
         SnapshotListener snapshots,
         GroupTime time,
-        long releasedIndex) {}
+        long releasedIndex,
+        Semaphore configurationWrite) {}

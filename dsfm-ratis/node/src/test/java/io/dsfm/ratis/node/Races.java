@@ -178,6 +178,28 @@ enum Races {
         }
     },
 
+    /** Each new leader appends a configuration entry. The snapshot brings a later one. */
+    CONFIGURATION_AGAINST_INSTALLATION(3, Release.COMMITTED, 4) {
+        @Override
+        Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
+            Input padding = group.input();
+            String next = others.get(0);
+            return new Race(
+                    node,
+                    "AppliedLog\\.get",
+                    () -> {
+                        group.campaign(next);
+                        rejoin(group, node, next);
+                    },
+                    () -> {
+                        group.isolate(node);
+                        group.campaign(leader);
+                        group.compact(leader, padding);
+                        rejoin(group, node, leader);
+                    });
+        }
+    },
+
     /** The candidate lacks an input that the node has acknowledged, and no other rule than Raft's tells the node so. */
     INSTALLATION_AGAINST_VOTE(5, Release.COMMITTED, 4) {
         @Override

@@ -16,6 +16,7 @@ import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 
 /**
  * Real nodes for {@link Races}. Their timers are so slow that the test decides when elections start. Use it only to
@@ -307,6 +310,9 @@ final class RacingGroup implements AutoCloseable {
                     .toList();
             return states.size() == 1 && states.get(0).get(0) >= lastSequence;
         });
+        require(
+                "all nodes have stored their members",
+                () -> nodes.keySet().stream().allMatch(this::hasStoredMembers));
         List<Long> sequences = new ArrayList<>();
         for (Input input : inputs) {
             input.close();
@@ -318,6 +324,17 @@ final class RacingGroup implements AutoCloseable {
                 .doesNotHaveDuplicates()
                 .allMatch(sequence -> checkedSequence < sequence && sequence <= lastSequence);
         checkedSequence = lastSequence;
+    }
+
+    private boolean hasStoredMembers(String node) {
+        RaftServer.Division division = parts(node).log().division();
+        try {
+            RaftConfiguration stored = ((RaftStorageImpl) division.getRaftStorage()).readRaftConfiguration();
+            return stored != null
+                    && stored.getLogEntryIndex() == division.getRaftConf().getLogEntryIndex();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void requireOneLeaderPerTerm() {

@@ -1,9 +1,13 @@
 package io.dsfm.ratis.raft.rpc;
 
 import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.SnapshotListener;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -31,6 +35,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * flushed or a snapshot is restored.
  */
 final class DivisionLock {
+
+    private static final long PERMIT_SECONDS = 5;
 
     private DivisionLock() {}
 
@@ -71,9 +77,37 @@ final class DivisionLock {
             RaftServer.Division division,
             InstallSnapshotRequestProto chunk,
             TruncationGuard guard,
-            SnapshotListener listener)
+            PeerWiring wiring)
             throws IOException {
         stepDownFor(server, division, chunk.getServerRequest(), chunk.getLeaderTerm());
+        Semaphore permit = wiring.configurationWrite();
+        acquire(permit);
+        try {
+            return installWithPermit(server, division, chunk, guard, wiring.snapshots());
+        } finally {
+            permit.release();
+        }
+    }
+
+    /** The wait is limited, because an apply thread that has failed never returns the permit. */
+    private static void acquire(Semaphore permit) throws IOException {
+        try {
+            if (!permit.tryAcquire(PERMIT_SECONDS, TimeUnit.SECONDS)) {
+                throw new PeerException("this node is still storing its members");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted before storing a snapshot chunk");
+        }
+    }
+
+    private static InstallSnapshotReplyProto installWithPermit(
+            RaftServer server,
+            RaftServer.Division division,
+            InstallSnapshotRequestProto chunk,
+            TruncationGuard guard,
+            SnapshotListener listener)
+            throws IOException {
         synchronized (division) {
             requireNoRoleChange(division, chunk.getLeaderTerm());
             requireNoReload(division, chunk.getSnapshotChunk().getTermIndex().getIndex());

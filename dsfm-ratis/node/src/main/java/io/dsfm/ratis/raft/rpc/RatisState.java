@@ -136,8 +136,8 @@ public final class RatisState {
     }
 
     /** Whether Ratis's apply thread has yet to finish loading a snapshot that was installed. */
-    static boolean isReloading(RaftServer.Division division) throws IOException {
-        return read(UPDATER_STATE, call(UPDATER, call(STATE, division)))
+    public static boolean isReloading(RaftServer.Division division) {
+        return read(UPDATER_STATE, callWithoutIo(UPDATER, callWithoutIo(STATE, division)))
                 .toString()
                 .equals("RELOAD");
     }

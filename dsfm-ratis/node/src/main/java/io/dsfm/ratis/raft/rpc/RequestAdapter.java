@@ -326,8 +326,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private InstallSnapshotReplyProto installChunk(InstallSnapshotRequestProto chunk) throws IOException {
         logLock.lock();
         try {
-            return DivisionLock.install(
-                    server, division(chunk.getServerRequest()), chunk, truncationGuard, wiring.snapshots());
+            return DivisionLock.install(server, division(chunk.getServerRequest()), chunk, truncationGuard, wiring);
         } finally {
             logLock.unlock();
         }

@@ -5,6 +5,8 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
@@ -21,18 +23,26 @@ import org.jspecify.annotations.Nullable;
  * <p>A skimmed entry is not even read once the restored state contains it. Otherwise a node could lead only after it had read all of its
  * log since the last portable snapshot.
  *
+ * <p>Ratis stores each configuration entry that it applies. From the read until {@link #onApplied}, no snapshot is installed,
+ * because that stores a later configuration in the same file.
+ *
  * <p>Threading: only the apply thread reads entries.
  */
 final class AppliedLog {
     private final LogEntryProto.Builder standIn =
             LogEntryProto.newBuilder().setMetadataEntry(MetadataProto.getDefaultInstance());
     private final LongPredicate isRestored;
+    private final Semaphore configurationWrite;
+    private final BooleanSupplier isReloading;
+    private boolean hasPermit;
     private @Nullable LogEntryProto hidden;
     private int unreadBytes;
 
     /** {@code isRestored} may wait for the restore. */
-    AppliedLog(LongPredicate isRestored) {
+    AppliedLog(LongPredicate isRestored, Semaphore configurationWrite, BooleanSupplier isReloading) {
         this.isRestored = isRestored;
+        this.configurationWrite = configurationWrite;
+        this.isReloading = isReloading;
     }
 
     RaftLog viewOf(RaftLog log) {
@@ -57,14 +67,35 @@ final class AppliedLog {
         return bytes;
     }
 
+    /** Ratis has applied the entry that it read last. */
+    void onApplied() {
+        if (hasPermit) {
+            hasPermit = false;
+            configurationWrite.release();
+        }
+    }
+
     private @Nullable LogEntryProto get(RaftLog log, long index) throws RaftLogIOException {
         int bytes = log instanceof SegmentLog own ? own.skimmedBytes(index) : 0;
         TermIndex unread = bytes > 0 && isRestored.test(index) ? log.getTermIndex(index) : null;
         if (unread == null) {
-            return hide(log.get(index));
+            LogEntryProto entry = log.get(index);
+            boolean isConfiguration = entry != null && entry.hasConfigurationEntry();
+            return isConfiguration && !tryExcludeInstallation() ? null : hide(entry);
         }
         unreadBytes = bytes;
         return standIn.setTerm(unread.getTerm()).setIndex(index).build();
+    }
+
+    /** Returns false if a snapshot has just superseded the entry. */
+    private boolean tryExcludeInstallation() {
+        configurationWrite.acquireUninterruptibly();
+        hasPermit = true;
+        if (isReloading.getAsBoolean()) {
+            onApplied();
+            return false;
+        }
+        return true;
     }
 
     private @Nullable LogEntryProto hide(@Nullable LogEntryProto entry) {

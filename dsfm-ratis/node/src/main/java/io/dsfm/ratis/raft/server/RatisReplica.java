@@ -111,7 +111,8 @@ public final class RatisReplica implements Raft {
                 .setParameters(PeerRpcType.parameters(wiring))
                 .setStateMachineRegistry(group -> {
                     RatisSettings.shortenStepDownWait(properties, config.timeouts());
-                    return new RatisStateMachine(listener, appends, directory, wiring.listener()::onFailed);
+                    return new RatisStateMachine(
+                            listener, appends, directory, wiring.configurationWrite(), wiring.listener()::onFailed);
                 })
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -47,7 +48,7 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     private final long startNanos = System.nanoTime();
     private final RaftListener listener;
     private final LeaderAppends appends;
-    private final AppliedLog applied = new AppliedLog(this::isRestored);
+    private final AppliedLog applied;
     private final RaftDirectory directory;
     private final Fatal fatal;
 
@@ -60,7 +61,13 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
 
     private volatile RaftServer.Division division;
 
-    RatisStateMachine(RaftListener listener, LeaderAppends appends, RaftDirectory directory, Fatal fatal) {
+    RatisStateMachine(
+            RaftListener listener,
+            LeaderAppends appends,
+            RaftDirectory directory,
+            Semaphore configurationWrite,
+            Fatal fatal) {
+        this.applied = new AppliedLog(this::isRestored, configurationWrite, this::isReloading);
         this.listener = listener;
         this.appends = appends;
         this.directory = directory;
@@ -106,6 +113,10 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     private boolean tryAbandon() {
         isAbandoned = isClosing();
         return isAbandoned;
+    }
+
+    private boolean isReloading() {
+        return RatisState.isReloading(division);
     }
 
     private boolean isClosing() {
@@ -154,6 +165,7 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     /** An entry is committed; see {@link AppliedLog}. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        applied.onApplied();
         LogEntryProto entry = applied.take();
         int unreadBytes = applied.takeUnreadBytes();
         if (unreadBytes > 0) {

@@ -10,6 +10,7 @@ import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.ReplicationDelay;
 import io.dsfm.ratis.raft.SnapshotListener;
 import java.lang.reflect.Proxy;
+import java.util.concurrent.Semaphore;
 
 /** Wiring without a clock, which withholds every snapshot. */
 public final class TestWiring {
@@ -24,7 +25,16 @@ public final class TestWiring {
             ReplicationDelay delay,
             AppendGate gate) {
         return new PeerWiring(
-                network, guard, lease, listener, delay, gate, idle(SnapshotListener.class), idle(GroupTime.class), 0);
+                network,
+                guard,
+                lease,
+                listener,
+                delay,
+                gate,
+                idle(SnapshotListener.class),
+                idle(GroupTime.class),
+                0,
+                new Semaphore(1));
     }
 
     private static <T> T idle(Class<T> type) {
