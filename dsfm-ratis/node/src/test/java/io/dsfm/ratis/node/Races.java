@@ -183,20 +183,23 @@ enum Races {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input padding = group.input();
+            Input first = group.input();
             String next = others.get(0);
-            return new Race(
-                    node,
-                    "AppliedLog\\.get",
-                    () -> {
-                        group.campaign(next);
-                        rejoin(group, node, next);
-                    },
-                    () -> {
-                        group.isolate(node);
-                        group.campaign(leader);
-                        group.compact(leader, padding);
-                        rejoin(group, node, leader);
-                    });
+            rejoin(group, node, leader); // so that the configuration is the next entry to apply
+            Step elect = () -> {
+                group.campaign(next);
+                first.submit(next);
+                rejoin(group, node, next);
+            };
+            return new Race(node, "AppliedLog\\.get", elect, () -> {
+                rejoin(group, leader, next);
+                group.isolate(node);
+                group.campaign(leader);
+                group.compact(leader, padding);
+                long index = group.parts(leader).log().lastEntry().index();
+                group.heal(node, leader);
+                group.await(() -> group.parts(node).log().lastEntry().index() >= index);
+            });
         }
     },
 
