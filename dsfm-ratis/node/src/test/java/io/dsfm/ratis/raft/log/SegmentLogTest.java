@@ -41,6 +41,7 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -402,8 +403,12 @@ final class SegmentLogTest {
         return ratis;
     }
 
-    /** Ratis's idle worker would take a second to notice that its log is closed. */
+    /**
+     * Stops the threads of Ratis's log before it is closed. Its {@code close} joins the eviction thread under a lock that this
+     * thread may need, and the idle worker would take a second to notice.
+     */
     private static void stop(RaftLog ratis) {
+        assertThat(ratis).extracting("cacheEviction").isInstanceOfSatisfying(AwaitToRun.class, AwaitToRun::close);
         assertThat(ratis)
                 .extracting("fileLogWorker.workerThreadExecutor")
                 .isInstanceOfSatisfying(ExecutorService.class, ExecutorService::shutdownNow);
