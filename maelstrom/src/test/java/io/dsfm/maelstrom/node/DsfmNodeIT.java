@@ -9,6 +9,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -274,7 +275,11 @@ class DsfmNodeIT {
         assertThat(ask("n1", "{'type':'echo','echo':7}").path("echo").asInt()).isEqualTo(7);
         assertThat(ask("n1", "{'type':'dsfm_status'}").path("code").asInt()).isEqualTo(11);
 
-        Files.writeString(pipe, "damaged");
+        try (Writer writer = Files.newBufferedWriter(pipe)) {
+            Files.delete(pipe);
+            Files.writeString(pipe, "damaged"); // a regular file, because the node reads it again
+            writer.write("damaged");
+        }
         assertFailsToStart("n1");
     }
 
