@@ -22,7 +22,7 @@ jobs:
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
           && '["site", "verify", "model", "nodes", "processes", "compatibility", "random", "install"]' || '["--all"]') }}
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     container:
       image: debian:12 # .ci/run installs Debian's packages
       # The deployment tests create containers, network namespaces and loop devices.

@@ -182,6 +182,7 @@ final class CheckpointTrackTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void letsOnlyAllowedCodeUseOtherFiles(@TempDir Path parent) {
         var directories = MachineDirectories.in(parent);
         StateMachineTestKit allowing = kit(new WithLibrary()).count(20).allow(Library.class.getName());

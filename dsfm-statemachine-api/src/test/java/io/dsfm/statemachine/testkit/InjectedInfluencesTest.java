@@ -98,6 +98,7 @@ final class InjectedInfluencesTest {
     /** The name of a file that is made so comes from the system's random numbers, which may have to be read first. */
     @ParameterizedTest
     @MethodSource("watched")
+    @Tag("extended")
     void isSeenByWhoWatches(StateMachineProvider wrong, Check check, String allowed, String event) {
         TestKitFailure failure = fails(kit(wrong, allowed));
 

@@ -178,6 +178,7 @@ final class ArchiverIT {
     }
 
     @Test
+    @Tag("extended")
     void aRestoredGroupCannotExtendAnotherHistoryEvenWithTheSameId() throws Exception {
         submit();
         once();

@@ -220,6 +220,7 @@ final class DisputeCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void aChoiceReportsAFurtherDisputeThatWaitsForAMissingVoter() throws Exception {
         policy = "majority";
         driftSequence = 3;
@@ -342,6 +343,7 @@ final class DisputeCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void underMajorityATieIsSettledWithANodeDownAndInputsWaiting() throws Exception {
         policy = "majority";
         startGroup("crooked", "late", "plain");
@@ -367,6 +369,7 @@ final class DisputeCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {"agree:2 | drifting, late", "majority | late;drifting"})
+    @Tag("extended")
     void inputsWaitForTheRebuildAfterAChoiceBetweenStates(String releasePolicy, String variants) throws Exception {
         policy = releasePolicy;
         race.complete(null);

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ final class FullDiskIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"n1", "n3"}) // a full leader hands over, and then cannot store the new term's members
+    @Tag("extended")
     void theNodeEndsAndSaysWhyTheGroupGoesOnAndWithRoomItComesBack(String leader) throws Exception {
         try (DsfmProcesses processes = new DsfmProcesses(folder)) {
             EchoGroup group =
@@ -80,6 +82,7 @@ final class FullDiskIT {
     }
 
     @Test
+    @Tag("extended")
     void theRetainedLogGoesBeforeTheDiskIsFull() throws Exception {
         try (DsfmProcesses processes = new DsfmProcesses(folder)) {
             EchoGroup group = new EchoGroup(

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +89,7 @@ final class MemberCommandIT {
     }
 
     @Test
+    @Tag("extended")
     void aNewNodeTakesOverTheAddressOfADeadOne() throws Exception {
         for (int node = 1; node <= 3; node++) {
             start(node, 3);

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ final class ReadmeIT {
 
     @Test
     @Timeout(960)
+    @Tag("extended")
     void theEngineIsBuiltAndTradesAndCancels() throws Exception {
         List<Command> commands = COMMAND.matcher(Tutorial.section(ENGINE_README, "Run it"))
                 .results()

@@ -55,6 +55,7 @@ class DemoIT {
     Path directory;
 
     @Test
+    @Tag("extended")
     void passesThroughAKillAsPlainRatisDoesAndWritesItsReports() throws IOException {
         Path json = directory.resolve("report.json");
         Path html = directory.resolve("report.html");

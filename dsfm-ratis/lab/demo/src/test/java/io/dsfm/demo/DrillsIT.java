@@ -23,6 +23,7 @@ final class DrillsIT {
     private Path directory;
 
     @Test
+    @Tag("extended")
     void detectsADivergence() throws IOException {
         assertReports("--diverge", 1500, "detected a divergence at order 750");
     }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ final class CheckReportsIT {
     private Path directory;
 
     @Test
+    @Tag("extended")
     void rejectsFailedTestsAndSkippedOnesThatAreNotListed() throws Exception {
         Workspace module = new Workspace(directory.toRealPath());
         Path parent = ROOT.resolve("pom.xml");

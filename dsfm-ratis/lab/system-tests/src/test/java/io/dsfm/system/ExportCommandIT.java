@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,7 @@ final class ExportCommandIT {
     }
 
     @Test
+    @Tag("extended")
     void exportsUntilTheHistoryChangesAndThenFollowsItsAdvice() throws Exception {
         LedgerJars jars = new LedgerJars(workspace.directory().resolve("build"), LedgerProject.PACKAGE);
         Path jar = Files.copy(jars.first(), workspace.directory().resolve("ledger.jar"));

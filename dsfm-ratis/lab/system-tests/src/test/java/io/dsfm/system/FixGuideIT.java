@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of {@code docs/guides/fix-gateway.md}, from {@code dsfm new} to a trade, on free ports. */
 @Timeout(900)
+@Tag("extended")
 final class FixGuideIT {
 
     private static final Path PAGE = Path.of("../../../docs/guides/fix-gateway.md");

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -53,6 +54,7 @@ final class PoisonCallIT {
 
     /** One group serves all cases, because starting nodes takes most of the time, and the replays need their log. */
     @Test
+    @Tag("extended")
     void aGroupOfMixedJdksFailsOnlyThePoisonCallsAndKeepsEveryAcknowledgedCall() throws Exception {
         Path flag = directory.resolve("slow");
         Path jar = PoisonedLedger.build(directory.resolve("jars"), flag);

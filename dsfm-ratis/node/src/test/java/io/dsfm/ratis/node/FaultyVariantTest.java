@@ -163,6 +163,7 @@ final class FaultyVariantTest {
         "b+a+c, HANGS_IF_INVERTED",
         "a b c, EXHAUSTS_IF_INVERTED"
     })
+    @Tag("extended")
     void aFormatOnWhichTheOtherVariantsChokeLosesNoInput(String layout, Symptom symptom) throws Exception {
         start("earliest", layout);
         plantFormatOnlyFor("b", symptom);
@@ -306,6 +307,7 @@ final class FaultyVariantTest {
     }
 
     @Test
+    @Tag("extended")
     void aLeaderThatHangsOutsideAnInputTransfersLeadership() throws Exception {
         start("majority", "a b c");
         bugs.plant("a", "mark", Symptom.HANGS);
@@ -346,6 +348,7 @@ final class FaultyVariantTest {
 
     @ParameterizedTest
     @CsvSource({"agree:2, a+b+c", "majority, a b c"})
+    @Tag("extended")
     void twoSlowVariantsDoNotCopyTheQuickOne(String policy, String layout) throws Exception {
         start(policy, layout);
         submit("hang b");
@@ -450,6 +453,7 @@ final class FaultyVariantTest {
         "majority, a b c, differ b, differ c",
         "majority, a b c, differ a, differ c"
     })
+    @Tag("extended")
     void twoVariantsFailOnDifferentInputsThatAreBothInTheLog(String policy, String layout, String one, String other)
             throws Exception {
         start(policy, layout);

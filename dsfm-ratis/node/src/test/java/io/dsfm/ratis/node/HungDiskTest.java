@@ -91,6 +91,7 @@ final class HungDiskTest {
     }
 
     @Test
+    @Tag("extended")
     void aLeaderStaysIfAllDisksHangAndIsNotReadyUntilItCanCommit() throws Exception {
         group.with(Release.COVERED).start();
         try (GroupClient client = group.client()) {

@@ -214,6 +214,7 @@ final class OneResultTest {
     /** A copy of one voter's state would outvote the missing voter. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("extended")
     void underTheMajorityPolicyARebuildWaitsForAMissingVoter(boolean isPending) throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "deviant", "other")
                         .with(policy("majority"))

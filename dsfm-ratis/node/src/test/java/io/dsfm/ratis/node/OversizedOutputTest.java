@@ -69,6 +69,7 @@ final class OversizedOutputTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("extended")
     void aStoppedGroupContinuesOnceTheLimitIsRaised(boolean isHosted) throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")
                         .configure(config -> isHosted ? hosted(config) : config)

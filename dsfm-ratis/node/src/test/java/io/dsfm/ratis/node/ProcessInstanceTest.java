@@ -134,6 +134,7 @@ final class ProcessInstanceTest {
     }
 
     @Test
+    @Tag("extended")
     void aHungProcessIsKilledAndRestoredBehindTheInputAtWhichItHung() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain+broken", "plain+broken", "other+broken")
                         .configure(ProcessInstanceTest::withProcess)

@@ -194,6 +194,7 @@ final class RestoringNodeTest {
     }
 
     @Test
+    @Tag("extended")
     void aFailedRestoreFailsTheStartAndReleasesTheDataDirectory() throws Exception {
         group.start();
         submit(INPUTS);

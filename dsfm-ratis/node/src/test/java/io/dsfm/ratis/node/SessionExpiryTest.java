@@ -55,6 +55,7 @@ final class SessionExpiryTest {
     }
 
     @Test
+    @Tag("extended")
     void aClientSurvivesAnOutageOfANewGroupWhoseThirdMemberHasNeverStarted() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")) {
             group.startAllOf("n1", "n2");

@@ -202,6 +202,7 @@ final class ShadowTest {
     }
 
     @Test
+    @Tag("extended")
     void oneThatEndsOrHangsTheProcessOfBothVersionsSkipsNothing() throws Exception {
         try (TestGroup group = groupWithJointHost("exits hangs wrong").start();
                 GroupClient client = group.client()) {

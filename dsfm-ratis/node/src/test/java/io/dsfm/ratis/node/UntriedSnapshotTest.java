@@ -83,6 +83,7 @@ final class UntriedSnapshotTest {
     }
 
     @Test
+    @Tag("extended")
     void nodesDoNotWaitForASnapshotThatNeedsTheirResults() throws Exception {
         startWithMajority("a a a", NodeConfig.Snapshots.DEFAULT);
         bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
@@ -93,6 +94,7 @@ final class UntriedSnapshotTest {
     }
 
     @Test
+    @Tag("extended")
     void nodesWithoutARetainedLogUseAMembersOlderSnapshot() throws Exception {
         startWithMajority("a b c", new NodeConfig.Snapshots(1_000, 1 << 20, 1, 1 << 20));
         List.of("b", "c").forEach(variant -> bugs.plant(variant, "writeSnapshot", Symptom.FORGETS));

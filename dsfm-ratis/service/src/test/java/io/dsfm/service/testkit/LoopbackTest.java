@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LoopbackTest {
 
     @Test
+    @Tag("extended")
     void aCorrectServicePassesAlsoInOtherJvms() {
         ServiceTestReport report = kit(Branches.class).run();
 

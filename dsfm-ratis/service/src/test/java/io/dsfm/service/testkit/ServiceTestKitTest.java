@@ -28,6 +28,7 @@ class ServiceTestKitTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void reachesEveryMethodOfTheLedgerWithoutHelp() {
         ServiceTestReport report = ServiceTestKit.of(Ledger.class).run();
 

@@ -124,6 +124,7 @@ final class WrongStateTest {
     }
 
     @Test
+    @Tag("extended")
     void aStateThatNoMajorityCanConfirmIsNotStored() throws Exception {
         start(Dispute.HALT, NEVER, "plain", "drifting", "plain");
         submit(1);

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ final class ArchiveIT {
     }
 
     @Test
+    @Tag("extended")
     void theDemoPasses() throws Exception {
         Run demo = run(elsewhere, home + "/bin/dsfm", "demo", "--orders", "4000", "--kills", "1", "--ratis-kills", "0");
 

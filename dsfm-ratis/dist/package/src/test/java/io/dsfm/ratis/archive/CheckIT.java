@@ -62,6 +62,7 @@ final class CheckIT {
     }
 
     @Test
+    @Tag("extended")
     void theMatchingEnginePassesWithBothVariants() throws Exception {
         Run check = counter.check(
                 "--jar", library(home, "sample-matching-engine").toString(), "--faults", "partition,power,snapshot");

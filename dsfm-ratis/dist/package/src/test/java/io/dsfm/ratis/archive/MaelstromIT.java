@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ final class MaelstromIT {
     }
 
     @Test
+    @Tag("extended")
     void aCompareAndSetThatIgnoresTheExpectedValueIsRefuted() throws Exception {
         Path jar = patchedJar(
                 "src/main/java/com/example/rocks/Store.java", "!Arrays.equals(command.expected(), old)", "old == null");
@@ -63,6 +65,7 @@ final class MaelstromIT {
     }
 
     @Test
+    @Tag("extended")
     void aMappingThatThrowsStopsTheTest() throws Exception {
         // The jar precedes the test classes, so its copy of the mapping is used.
         Path jar = patchedJar("src/test/java/com/example/rocks/LinKvMapping.java", "case \"cas\"", "case \"swap\"");
@@ -75,6 +78,7 @@ final class MaelstromIT {
     }
 
     @Test
+    @Tag("extended")
     void aQueryThatThrowsStopsTheTest() throws Exception {
         Path jar =
                 patchedJar("src/main/java/com/example/rocks/Store.java", "query.get(key);", "query.get(key, 1, -1);");

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +114,7 @@ final class FixFailoverIT {
     }
 
     @Test
+    @Tag("extended")
     void theJournalOfAnOlderGatewayIsReadOnce() throws Exception {
         Gateway old = venue.launch(
                 compileOldGateway() + File.pathSeparator + System.getProperty("java.class.path"), venue.settings);
