@@ -393,8 +393,8 @@ public final class ReleaseAgent {
     CompletableFuture<Void> suspend() {
         return ask(() -> {
             isSuspended = true;
-            arbitration
-                    .takeTruncation(); // the feed is about to forget it, but an instance may still report its rollback
+            // The feed is about to forget a pending truncation, but an instance may still report its rollback.
+            arbitration.takeTruncation();
             return null;
         });
     }
