@@ -30,7 +30,8 @@ final class ServiceRollingUpgradeIT {
     @CsvSource({
         "5e7dcb03, dsfm-ratis/package, true",
         "ca30b800, dsfm-ratis/dist/package, false",
-        "743c7c54, dsfm-ratis/dist/package, false"
+        "743c7c54, dsfm-ratis/dist/package, false",
+        "d0e16dbd, dsfm-ratis/dist/package, false"
     })
     void keepsEveryTransferAndKeyThroughAnUpgradeFrom(String commit, String module, boolean predatesEras)
             throws Exception {
