@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the external checks of the released versions, if they are beside the checkout. They are independent of the repository's
@@ -24,11 +25,18 @@ final class ReleasedVersionIT {
         check("api/check.sh", Path.of("../../..").toAbsolutePath().normalize());
     }
 
-    /** This check needs only a launcher. It starts about a hundred JVMs, so it gets the launcher with a CDS archive. */
+    /**
+     * This check needs only a checkout's launcher and libraries. It starts about a hundred JVMs, so it gets the launcher with a
+     * CDS archive.
+     */
     @Test
     @Tag("extended")
-    void opensItsData() throws Exception {
-        check("check.sh", Installation.home());
+    void opensItsData(@TempDir Path checkout) throws Exception {
+        Installation.linkInto(checkout);
+        Path target = Files.createDirectories(checkout.resolve("dsfm-ratis/dist/package/target"));
+        Files.createSymbolicLink(target.resolve("lib"), Workspace.LIB);
+
+        check("check.sh", checkout);
     }
 
     private static void check(String check, Path project) throws Exception {
